@@ -1,4 +1,4 @@
-import { readFile } from "node:fs/promises";
+import { readFile, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import { idemproof } from "../dev/testing/command.ts";
@@ -48,7 +48,12 @@ test("a failure names the line in the user's source, also with --bail, in its an
   const line = /code +server\.ts:3, called from server\.ts:4/;
   expect(stdout).toMatch(line);
   expect(stderr).toContain("::error file=server.ts,line=3,title=");
-  expect((await idemproof(["check", "reports/latest"], { directory })).stdout).toMatch(line);
+  const marked = `> 3 | ${SERVER.split("\n")[1]?.trim().slice(0, 40)}`;
+  expect(stdout.replace(/\| +/g, "| ")).toContain(marked);
+  await writeFile(join(directory, "server.ts"), "edited\n".repeat(9));
+  const stored = await idemproof(["check", "reports/latest"], { directory });
+  expect(stored.stdout).toMatch(line);
+  expect(stored.stdout.replace(/\| +/g, "| ")).toContain(marked);
 });
 
 test("a service that does not start with the hook runs without, and the run says so", async () => {

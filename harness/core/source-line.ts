@@ -13,6 +13,12 @@ export interface SourceLine {
 /** The line that sent the statement or call, followed by its callers. */
 export type Source = readonly SourceLine[];
 
+/** The text around a line, as it was during the run, without secrets. `first` is the number of `lines[0]`. */
+export interface SourceExcerpt extends Pick<SourceLine, "file" | "line"> {
+  readonly first: number;
+  readonly lines: readonly string[];
+}
+
 /** The maximum number of callers from a stack trace that a report shows. */
 export const CALLERS_MAX = 3;
 

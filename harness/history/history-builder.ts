@@ -45,6 +45,7 @@ export class HistoryBuilder {
   #spending: RunHistory["spending"];
   #routeList: RunHistory["routeList"];
   #against: RunHistory["against"];
+  #code: RunHistory["code"];
   readonly #scripts: ScriptTry[] = [];
   readonly #selections = new Map<string, JourneySelection>();
   readonly #deals = new Map<string, RouteDeal>();
@@ -71,6 +72,10 @@ export class HistoryBuilder {
     }
     if (event.type === "compared") {
       this.#against = event.against;
+      return;
+    }
+    if (event.type === "code") {
+      this.#code = event.code;
       return;
     }
     if (event.type === "script") {
@@ -203,6 +208,7 @@ export class HistoryBuilder {
       ...(this.#experiments && { experiments: { ...this.#experiments, trials: this.#experiments.trials.build() } }),
       ...(this.#scripts.length > 0 && { scripts: [...this.#scripts] }),
       ...(this.#selections.size > 0 && { selections: [...this.#selections.values()] }),
+      ...(this.#code && { code: this.#code }),
       ...(this.#against && { against: this.#against }),
       ...(this.#deals.size > 0 && { deals: [...this.#deals.values()] }),
       ...(this.#routeList && { routeList: this.#routeList }),

@@ -199,6 +199,10 @@ export const reportSchema = z.strictObject({
       }),
     )
     .optional(),
+  code: z
+    .array(z.strictObject({ file: z.string(), line: z.int(), first: z.int(), lines: z.array(z.string()).readonly() }))
+    .optional()
+    .describe("The text around each line that a failure or a question points to. `first` is the number of `lines[0]`"),
   /** For each pair of requests: how many interleavings of their statements were run. */
   orders: z
     .array(

@@ -160,6 +160,10 @@ export const failedRoute = z.strictObject({
   got: z.string(),
   expected: z.string(),
   details: z.array(z.string()),
+  harms: z
+    .array(z.strictObject({ site: z.string(), text: z.string() }))
+    .optional()
+    .describe("Each table, column, or call that ends wrong, with its figures. The first is that of the headline"),
   regression: z
     .strictObject({ line: z.string().optional().describe("The line of the target file that accepts it") })
     .optional()
@@ -181,11 +185,12 @@ export function failedTrialText(route: FailedRoute): string {
 }
 
 /**
- * A sort key, lowest for the worst failure. Serious damage comes first. Within each class, failures that need an
- * injected fault come last.
+ * A sort key, lowest for the worst failure. Serious damage comes first, then other rows, then messages, then the rest.
+ * Within each class, failures that need an injected fault come last.
  */
 export function severityOf({ damage = "other", disturbance }: FailedRoute): number {
-  const tier = 2 * Number(damage === "other") + Number(disturbance === "fault");
+  const kind = Math.max(0, DAMAGES.indexOf(damage) - DAMAGES.indexOf("lost-write"));
+  const tier = 2 * kind + Number(disturbance === "fault");
   return tier * DAMAGES.length + DAMAGES.indexOf(damage);
 }
 

@@ -80,6 +80,7 @@ function joinedHistory(histories: readonly RunHistory[], verdicts: readonly Scen
     routeList: histories.find(({ routeList }) => routeList)?.routeList,
     ...joinedExperiments(histories),
     scripts: histories.flatMap(({ scripts = [] }) => scripts),
+    code: histories.flatMap(({ code = [] }) => code),
     // Uses the longest duration, because shards run in parallel.
     durationMs: Math.max(0, ...histories.map(({ durationMs }) => durationMs)),
     attempts: scenarios.reduce((sum, { attemptCount }) => sum + attemptCount, 0),

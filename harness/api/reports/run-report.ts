@@ -156,6 +156,7 @@ function withoutSummary(judgement: Judgement, known: readonly KnownFile[] | unde
     ...(run?.resume && isUnfinished(history) && { resume: run.resume }),
     ...(run?.shard && { shard: run.shard }),
     ...(causes.length > 0 && { causes }),
+    ...(history.code?.length && { code: [...history.code] }),
     ...(orders.length > 0 && { orders }),
     ...(limits.length > 0 && { limits: [...limits] }),
     invariants,

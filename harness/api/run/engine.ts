@@ -47,6 +47,7 @@ import { type FitOptions, fitRun } from "./fit-run.ts";
 import { JourneyEngine, type RunWatch } from "./journey-engine.ts";
 import { withoutQueries } from "./journey-queries.ts";
 import { withOverheardTraces } from "./overheard-traces.ts";
+import { withRecordedCode } from "./record-code.ts";
 import { type RepeatOptions, Repeats } from "./repeats.ts";
 import type { StartedService } from "./started-service.ts";
 import { withTriedScripts } from "./try-scripts.ts";
@@ -217,12 +218,13 @@ async function record(
     if (next === null) {
       // A journey needs no minimising, because its failed trial already has a plan and a trace.
       const afterwards = { ...options, stages, until: size.scenariosUntil };
-      if (target.file.journeys) return await withTriedScripts(judgement, afterwards);
+      if (target.file.journeys) return await withTriedScripts(withRecordedCode(judgement, first), afterwards);
       const isDue =
         judgement.result === "fail" && judgement.history.ending === "done" && options.minimises?.(judgement);
       // Records traces before minimising, because a history accepts no traces of the run after its first trial.
       const traced = await withOverheardTraces(judgement, stages);
-      return await withTriedScripts(isDue ? await minimise(traced, afterwards) : traced, afterwards);
+      const minimised = isDue ? await minimise(traced, afterwards) : traced;
+      return await withTriedScripts(withRecordedCode(minimised, first), afterwards);
     }
     work = next;
   }

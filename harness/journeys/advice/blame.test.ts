@@ -99,8 +99,8 @@ test("a retry that misses its key and is refused by its own work gets the repair
 });
 
 test.each([
-  [1, /baskets.status .*"open", not "submitted"/, "Also wrong: wallets.total (2, not 1)"],
-  [30, /wallets.total/, 'Also wrong: baskets.status ("open", not "submitted")'],
+  [1, /baskets.status .*"open", not "submitted"/, "Also wrong: wallets.total is 2, not 1"],
+  [30, /wallets.total/, 'Also wrong: baskets.status is "open", not "submitted"'],
 ])("a wrong status comes before a counter, but not before an amount: %i", (step, headline, also) => {
   const end = (times: number, status: string) => [
     set("total", "0", `${times * step}`),
@@ -118,7 +118,7 @@ test("a wrong status also comes before a counter in a new row", () => {
   ];
   const [finding] = findingsIn({ ...RACE, changes: { once: end("1", "submitted"), actual: end("2", "open") } });
   expect(finding?.headline).toContain("baskets.status");
-  expect(finding?.details?.join()).toContain("addresses.num_orders (2, not 1)");
+  expect(finding?.details?.join()).toContain("addresses.num_orders is 2, not 1");
 });
 
 test("the read of a session that both requests touch is not at fault", () => {
@@ -263,4 +263,71 @@ test("if both requests add a row that a relation lacks, the read of that relatio
   const route = { ...RACE, changes: { once, actual: [...once, row("orders", { amount: "5" })] } };
   const writes = [INSERT, "update wallets set name = ? where id = ?"];
   expect(blamed(route, [{ text: READ, result: "SELECT 1" }, relation], writes)).toBe(relation.text);
+});
+
+test("of two checks with the same SQL, the one that asks for the new row is blamed", () => {
+  const check = { text: "select * from orders where child = ?", result: "SELECT 0" };
+  const [finding] = findingsIn({ ...RACE, statements: raced([check, { ...check, seeksNewRow: true }], [INSERT]) });
+  expect(finding?.code?.[0]?.line).toBe(2);
+});
+
+test.each([
+  ["SELECT 0", 2],
+  ["SELECT 1", undefined],
+])("a read after its own insert is a check only if it finds no row: %s", (result, line) => {
+  const check = { text: "select id from orders where slot = ? and id <> ?", result, isOwn: true };
+  const statements = raced([INSERT, check], [{ text: "commit", kind: "commit", writes: [], result: "COMMIT" }]);
+  expect(findingsIn({ ...RACE, statements })[0]?.code?.[0]?.line).toBe(line);
+});
+
+test.each([
+  [2, 1],
+  [1, undefined],
+])("a stale read that line %i repeats before the write gives the line %s", (again, line) => {
+  const at = (number: number) => ({ source: [{ file: "app.js", line: number }] });
+  const statements: StatementSketch[] = [
+    [0, READ, at(1)],
+    [1, READ, at(1)],
+    [1, WRITE, at(3)],
+    [0, READ, at(again)],
+    [0, WRITE, at(3)],
+  ];
+  const changes = { once, actual: [set("balance", "0", "60")] };
+  expect(findingsIn({ ...RACE, changes, statements })[0]?.code?.[0]?.line).toBe(line);
+});
+
+test("a key that is looked up and never stored gets a repair at its lookup", () => {
+  const lookup = { hasKey: true, result: "SELECT 0" } as const;
+  const sent = (request: 0 | 1): StatementSketch[] => [
+    [request, "select * from keys", lookup],
+    [request, INSERT],
+  ];
+  const findingOf = (statements: StatementSketch[]) => findingsIn({ route: RACE.route, rows: 2, statements })[0];
+  expect(findingOf([...sent(0), ...sent(1)])).toMatchObject({
+    repair: { id: "recognise-retries" },
+    statements: [{ text: "select * from keys" }],
+  });
+  const stored = findingOf([...sent(0), [0, "insert into keys values (?)", { hasKey: true }], ...sent(1)]);
+  expect(stored?.repair?.id).not.toBe("recognise-retries");
+});
+
+describe("a write on another connection than its transaction", () => {
+  const statementsTo = (end: "commit" | "rollback"): StatementSketch[] => [
+    [0, "begin", { kind: "begin", transaction: 90, staysOpen: true }],
+    [0, READ, { transaction: 90, staysOpen: true }],
+    [0, INSERT, { connection: 7, source: [{ file: "app.js", line: 5 }] }],
+    [0, end, { kind: end, transaction: 90, result: end.toUpperCase() }],
+    [1, INSERT, { source: [{ file: "app.js", line: 5 }] }],
+  ];
+  const failed = { route: RACE.route, rows: 2, trial: FAULT, statuses: [500, 201] } as const;
+
+  test("is one finding, whichever trial rolls that transaction back", () => {
+    const statements = statementsTo("rollback");
+    const findings = findingsIn({ ...failed, statements }, { ...RACE, statements });
+    expect(findings).toMatchObject([{ code: [{ line: 5 }], repair: { title: expect.stringMatching(/^send this/) } }]);
+  });
+
+  test("is not blamed if that transaction commits", () => {
+    expect(findingsIn({ ...failed, statements: statementsTo("commit") })[0]?.repair?.title ?? "").not.toMatch(/^send/);
+  });
 });

@@ -5,7 +5,7 @@
 
 import { grouped } from "../../core/grouped.ts";
 import type { ReportedViolation } from "../../report/report.ts";
-import { routeHeadline, severityOf } from "../../report/reported-route.ts";
+import { severityOf } from "../../report/reported-route.ts";
 import { transactionOf } from "./repairs/key-layer.ts";
 import type { Repair } from "./repairs/seen.ts";
 import { isFurtherStep, type Listed } from "./same-cause.ts";
@@ -19,7 +19,7 @@ type Members = readonly [Listed, ...Listed[]];
 export function ledByWorst(members: Members): Members {
   const byRepair = ledByRepair(members);
   const worst = byRepair.reduce((best, one) => (severityOf(one.route) < severityOf(best.route) ? one : best));
-  const { advice, route: repaired } = withFurtherSteps(byRepair, worst).reported;
+  const { advice, route: repaired } = withFurtherSteps(byRepair).reported;
   const route = worst.reported.route && {
     ...worst.reported.route,
     ...(repaired?.atFault && { atFault: repaired.atFault }),
@@ -48,7 +48,7 @@ function ledByRepair(members: Members): Members {
  * If the suggested fix for the first failure rewrites the handling of idempotency keys, this extends that fix with the
  * steps that the group's other failures need. One piece of advice then covers the whole group.
  */
-function withFurtherSteps([lead, ...others]: Members, shown: Listed): Listed {
+function withFurtherSteps([lead, ...others]: Members): Listed {
   const { repair } = lead;
   if (!repair?.isWholeClaim) return lead;
   const kinds = [...grouped(others, (one) => one.repair?.id)].flatMap(([id, [one]]) => (id === repair.id ? [] : one));
@@ -66,9 +66,7 @@ function withFurtherSteps([lead, ...others]: Members, shown: Listed): Listed {
       transactionOf(one) === transactionOf(lead) ? [] : `For ${name}, use ${transactionOf(one)}.`,
     ),
   ].join("\n");
-  const unshown = shown === lead ? kinds : [lead, ...kinds.filter((one) => one.repair?.id !== shown.repair?.id)];
-  const facts = [...repair.facts, ...unshown.map(({ route }) => `The same code fails in ${routeHeadline(route)}.`)];
-  return { ...lead, reported: { ...lead.reported, advice: adviceOf({ ...repair, text, facts }) } };
+  return { ...lead, reported: { ...lead.reported, advice: adviceOf({ ...repair, text }) } };
 }
 
 export function adviceOf({ id, title, text, facts, about }: Repair): ReportedViolation["advice"] {

@@ -19,8 +19,8 @@ import { factsOfFailure, regressionIn } from "../judge/route-violation.ts";
 import { damageOfTrial } from "./outcome.ts";
 import { withOwnStatements } from "./own-statements.ts";
 import { wrongTrialOf } from "./reported-trials.ts";
-import { problemOf } from "./route-problem.ts";
-import { triggerInWords } from "./trial-words.ts";
+import { harmsOf, problemOf } from "./route-problem.ts";
+import { baselineInWords, triggerInWords } from "./trial-words.ts";
 
 export interface FailedTrial {
   readonly group: RouteGroup;
@@ -78,10 +78,9 @@ export function failedTrialOf(history: History, violation: TrialViolation): Fail
     trial: words,
     trigger: `${group.facts.dueAfter ? `${group.facts.dueAfter}: ` : ""}${triggerInWords(outcome)}${words.slice(trial.words.length)}`,
     got,
-    expected: state
-      ? `${state.expected}, as after ${assessment.clean.words.replace(/ with new key \d+/g, "")}`
-      : violation.expected,
+    expected: state ? `${state.expected}, ${baselineInWords(outcome)}` : violation.expected,
     details: [...regression, ...(trial.end.bound?.advice ? [trial.end.bound.advice] : []), ...details],
+    harms: harmsOf(outcome, wrong),
   };
   const operations = new Set<unknown>(attempts.map(({ attempt }) => attempt.operation));
   const faults = history.faults

@@ -2,10 +2,11 @@
  * Finds the statement whose error the service has ignored.
  * The report names that statement as the cause of the failure, because the writes after it are only consequences.
  */
-import type { Seen, Statement } from "./repairs/seen.ts";
+import { isFirstAccepted, type Seen, type Statement } from "./repairs/seen.ts";
 
-export function ignoredErrorIn({ trial, first }: Seen): Statement | undefined {
-  const isAccepted = trial.fault?.id === "write-refused" && trial.end.responses[0]?.reading === "success";
+export function ignoredErrorIn(seen: Seen): Statement | undefined {
+  const { trial, first } = seen;
+  const isAccepted = trial.fault?.id === "write-refused" && isFirstAccepted(seen);
   if (!isAccepted || trial.end.isInJob) return undefined;
   const last = first.findLastIndex(({ step }) => step.hasFailed);
   if (last < 0) return undefined;

@@ -1,6 +1,7 @@
 import { expect, test } from "vitest";
 import { type RouteSketch, reportOfRoutes, type StatementSketch } from "../../dev/testing/route-sketch.ts";
 import { FAULT, row } from "../../dev/testing/trial-sketch.ts";
+import { otherHarmsOf } from "../../report/reporters/failures/advice-lines.ts";
 import { toldCauses } from "../../report/reporters/failures/told-causes.ts";
 
 const KEY = { hasKey: true } as const;
@@ -172,6 +173,6 @@ test("the worst member leads a cause, also if its trace suggests another repair"
   expect(others).toEqual([]);
   expect(cause?.lead.route?.name).toBe("POST /refunds");
   expect(cause?.lead.advice?.title).toBe(alone?.lead.advice?.title);
-  expect(cause?.lead.advice?.facts.join()).toContain("The same code fails in POST /orders");
+  expect(cause && otherHarmsOf(cause)).toEqual([alone?.lead.route?.harms?.[0]?.text ?? alone?.lead.route?.problem]);
   expect(cause?.id).toBe(alone?.id);
 });

@@ -22,6 +22,7 @@ import {
   secondDatabase,
   severalTransactions,
   swallowedError,
+  writeBesideTransaction,
 } from "./repairs/faults.ts";
 import { identityRepair } from "./repairs/identity.ts";
 import { jobEndsApart, jobIgnoresKey } from "./repairs/jobs.ts";
@@ -157,5 +158,6 @@ function rulesFor({ trial: { words, fault, plan }, route }: Seen): readonly Rule
   const rules = route.trial === words ? ofTrial : OF_FINAL_REPEAT.slice(0, fault ? undefined : 1);
   // Skip `keyLifeRepair` for fuzzed trials.
   // It assumes that the route handles plain errors correctly, which the fuzzer has not checked.
-  return [identityRepair, ...OF_RESPONSES, ...(isGenerated(plan) ? [] : [keyLifeRepair]), sweptClaim, ...rules];
+  const ofKeyLife = isGenerated(plan) ? [] : [keyLifeRepair];
+  return [writeBesideTransaction, identityRepair, ...OF_RESPONSES, ...ofKeyLife, sweptClaim, ...rules];
 }

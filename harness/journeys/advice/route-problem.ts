@@ -3,19 +3,22 @@
  * and the actual and expected figures.
  */
 
+import { firstOfEach } from "../../core/grouped.ts";
 import { spanText } from "../../core/span-text.ts";
 import { FAULT_FORMS } from "../../model/run/fault-form.ts";
 import { hasNewKey, hasSecondCredential } from "../../model/run/key-use.ts";
 import { routeAt } from "../../model/run/outbound.ts";
-import { isMail } from "../../model/run/plain-places.ts";
+import { isMail, placeInWords } from "../../model/run/plain-places.ts";
 import type { ConfirmedTrial } from "../../model/run/recipe.ts";
 import { FORMS, formIn } from "../../model/run/route-identity.ts";
 import { isNumeric, type StateDifference, siteOfDifference } from "../../model/run/state-changes.ts";
 import { JOB_AFTER_ITS_END, RETRY_AT_LIMIT } from "../../model/run/trial-identity.ts";
 import { isRaceForLimit } from "../../model/run/trial-plan.ts";
+import { isState } from "../../model/run/usual-names.ts";
 import type { ViolationKind } from "../../model/run/violation-kind.ts";
 import { rowWordsOf } from "../../model/run/writes.ts";
 import { resourceNameOf, rowNameOf } from "../../report/failures/resource-name.ts";
+import type { FailedRoute } from "../../report/reported-route.ts";
 import { amountsOf, wordsOf } from "../judge/counted-trials.ts";
 import { isSurplus } from "../judge/differences.ts";
 import { amountIn } from "../judge/roles/rank.ts";
@@ -79,8 +82,20 @@ export function problemOf(outcome: Outcome): string {
     return "a retry got the result of another user with the same key";
   if (worst?.side === "other" && worst.refersTo)
     return `${despiteSuccess(outcome)}${siteOfDifference(worst)} does not name its row in ${worst.refersTo} ${occasionOf(outcome)}`;
-  const repeat = wordsOf(trial, assessment) === trial.words ? "" : ", and then a repeat";
+  const repeat = wordsOf(trial, assessment) === trial.words ? "" : ", once the request is repeated";
   return `${whatHappened(outcome)} ${occasionOf(outcome)}${repeat}${worst ? ` (${figuresOf(outcome, worst)})` : ""}`;
+}
+
+/** Describes each wrong site once. `wrong` has the worst first. */
+export function harmsOf(outcome: Outcome, wrong: readonly StateDifference[]): FailedRoute["harms"] {
+  return firstOfEach(wrong, siteOfDifference).map((one) => {
+    const { what, found, expected } = amountsOf(one, outcome.assessment);
+    const text = one.side === "other" ? `${what} is ${found}` : countInWords(what, found);
+    return {
+      site: siteOfDifference(one),
+      text: found === expected ? `${placeInWords(siteOfDifference(one))} differs` : `${text}, not ${expected}`,
+    };
+  });
 }
 
 function ofUsedKey({ group, trial, keyUse }: Outcome): string {
@@ -146,8 +161,8 @@ function ofCell(outcome: Outcome, worst: StateDifference & { side: "other" }): s
   const { change, column, actual, expected, laterBy } = worst;
   const [site, was] = [siteOfDifference(worst), change.was?.[column]];
   if (change.kind === "insert") return `the user got a wrong ${site}`;
-  if (laterBy === undefined && !(isNumeric(actual) && isNumeric(expected)))
-    return `an accepted change of ${site} ${was === undefined || was === actual ? "is lost" : "was undone"}`;
+  if (laterBy === undefined && (isState(column) || !(isNumeric(actual) && isNumeric(expected))))
+    return `a change of ${site} ${was === undefined || was === actual ? "is lost" : "was undone"}`;
   if (isSurplus(worst)) return `${askedOnce(outcome) ?? ""}${site} changed ${isDoubled(worst) ? "twice" : "too much"}`;
   const successes = outcome.trial.end.responses.filter(({ reading, status }) => reading === "success" && status < 400);
   return successes.length > 1 && !outcome.trial.fault
@@ -214,8 +229,12 @@ function figuresOf(outcome: Outcome, worst: StateDifference): string {
   if (worst.side === "other") return `${namesSite ? "" : `${what} is `}${found}, not ${expected}`;
   const column = amountIn(outcome.group, worst) && shownAmountIn(outcome.group, worst);
   const amount = column === undefined ? "" : `, ${column.replace(/^body\//, "")} ${worst.change.cells[column]}`;
+  return `${countInWords(what, found)}, not ${expected}${amount}`;
+}
+
+function countInWords(what: string, count: string): string {
   const things = what.replace("the number of ", "");
-  return `${found} ${found === "1" ? things.replace(/s (?=in|to|via)/, " ") : things}, not ${expected}${amount}`;
+  return `${count} ${count === "1" ? things.replace(/s (?=in|to|via)/, " ") : things}`;
 }
 
 function occasionOf({ trial, partner, keyUse }: Outcome): string {

@@ -43,6 +43,8 @@ function marksOf(failure: Case, { places, column, disturbance, isOfNewRows }: Fa
   if (last === undefined) return [];
   const isSameEffect = (one: Deed): boolean => (isCall(one) && disturbance !== "race") || hasSameValues(one, last);
   const first = steps.find((one) => one !== last && isSameStep(one, last) && isSameEffect(one));
+  // In a race, a write that follows no other one has overwritten nothing.
+  if (disturbance === "race" && kind !== "extra-effect" && there.every((one) => isSameActor(one, last))) return [];
   if (first === undefined || kind !== "extra-effect")
     return [
       mark(

@@ -29,9 +29,21 @@ export function triggerInWords({ group, trial, keyUse }: Outcome): string {
   const ofFault = step?.do === "fail" && `${step.member} with ${faultInWords(step.fault)}`;
   if (step?.do === "fail" && others.length === 0 && trial.words === ofFault)
     return `${plainRequests(step.member)}: ${failureInWords(step.fault, evidence?.keyRecords ?? [])}`;
-  if (step?.do === "overtake" && trial.words.includes(" with its duplicate before the ") && others.length === 0)
-    return plainRequests(trial.words.replace(" with its duplicate before the ", ": a duplicate runs before its "));
+  if (step?.do === "overtake" && others.length === 0) {
+    const [first, second = first] = step.members;
+    const [moment, point] = [step.isAfter ? "right after" : "before", pointInWords(step.at)];
+    const [other, subject] = second === first ? ["its duplicate", "a duplicate"] : [second, second];
+    const standard = ` with ${other} ${moment} the ${point}`;
+    return plainRequests(trial.words.replace(standard, () => ` pauses ${moment} its ${point} while ${subject} runs`));
+  }
   return plainRequests(trial.words);
+}
+
+/** Says where an expected value comes from. */
+export function baselineInWords({ trial, assessment: { clean } }: Outcome): string {
+  if (clean.sent.length === 0) return "as if the request had not been sent";
+  if (clean.sent.length > 1) return "as when the requests run in turn";
+  return trial.fault ? "as without the fault" : trial.sent.length > 1 ? "as after one request" : "as without the race";
 }
 
 /** The numbered keys and the earlier requests of such a trial say nothing to a reader. */

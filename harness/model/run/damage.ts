@@ -11,6 +11,8 @@ export const DAMAGES = [
   "wrong-call",
   "foreign-data",
   "lost-write",
+  "wrong-row",
+  "wrong-message",
   "other",
 ] as const;
 

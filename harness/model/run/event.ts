@@ -3,6 +3,7 @@
  * needs, including the effects read from the stores (the ground truth).
  */
 
+import type { SourceExcerpt } from "../../core/source-line.ts";
 import type { Contract, ResponsePattern, Statuses } from "../target/contract.ts";
 import type { Limit } from "../target/harm.ts";
 import type { Job, Pending } from "../target/job.ts";
@@ -472,6 +473,8 @@ export type Event =
   | { readonly type: "trial"; readonly at: Micros; readonly event: Event }
   /** Follows the end of the run, and does not affect its verdict. */
   | { readonly type: "script"; readonly at: Micros; readonly tried: ScriptTry }
+  /** The code that the report shows. Follows the end of the run, and does not affect its verdict. */
+  | { readonly type: "code"; readonly at: Micros; readonly code: readonly SourceExcerpt[] }
   | { readonly type: "minimised"; readonly at: Micros; readonly result: Minimised }
   | {
       readonly type: "ended";

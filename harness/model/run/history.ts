@@ -3,6 +3,7 @@
  * scoped key and by operation, and the observed effects (the ground truth). `history/` builds it, and it is immutable.
  */
 
+import type { SourceExcerpt } from "../../core/source-line.ts";
 import type { Contract } from "../target/contract.ts";
 import type { Job } from "../target/job.ts";
 import type { Attempt, Micros, Outcome } from "../target/operation.ts";
@@ -246,6 +247,8 @@ export interface RunHistory {
   readonly experiments?: { readonly trials: RunHistory; readonly results: readonly Minimised[] };
   /** The scripts that the run has tried for its failures. Absent if there were none. */
   readonly scripts?: readonly ScriptTry[];
+  /** The code that its failures and questions point to. */
+  readonly code?: readonly SourceExcerpt[] | undefined;
   /** How a shard has divided the routes of each journey. Absent without shards, and in older histories. */
   readonly deals?: readonly RouteDeal[];
   /** The routes that `--since` has selected in each journey. It is absent without that option. */

@@ -71,6 +71,8 @@ export interface TracedStatement extends Step {
   readonly hasFailed?: true;
   /** The statement's values include the idempotency key of a request. */
   readonly hasKey?: true;
+  /** The read asks for the values of a row that its trial has inserted. */
+  readonly seeksNewRow?: true;
   /** The scheduler saw the statement wait for a lock. */
   readonly hasWaited?: true;
   /** The transaction was still open after this statement. */

@@ -41,6 +41,11 @@ export function whereClauseOf(text: string): string {
   return /\bwhere\b(.*)/s.exec(text)?.[1] ?? "";
 }
 
+/** The columns that a clause compares with a parameter, or sets to one. */
+export function columnsEqualIn(clause: string): readonly string[] {
+  return clause.match(/\w+(?= ?= ?[$?])/g) ?? [];
+}
+
 /** The assignments of an `update`. Empty for any other statement. */
 export function setClauseOf(text: string): string {
   return /^update .*? set (.*?)(?: where |$)/.exec(text)?.[1] ?? "";

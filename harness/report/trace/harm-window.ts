@@ -1,11 +1,14 @@
 /**
- * Selects the steps to collapse in the trace of a journey trial. About one screen of steps around the harm stays
- * visible. The HTML report has all steps.
+ * Selects the steps to collapse in the trace of a journey trial: each one that does not touch the wrong data, and
+ * those that are furthest from the harm. The HTML report can open them.
  */
+import { baseNameOf } from "../../model/run/writes.ts";
+import { RESPONSE } from "../../model/run/wrong-place.ts";
 import type { Case } from "./case.ts";
-import { type Deed, type Entry, isAt, isChange, isLock, isSql, isStatement, type Subject } from "./timeline.ts";
+import { type Deed, type Entry, isAt, isChange, isLock, isStatement, type Subject } from "./timeline.ts";
 
-const STEPS_MAX = 30;
+/** More steps stay only if they have a remark, or are requests, responses, or faults. */
+const STEPS_MAX = 14;
 /** The maximum number of identical steps to show from a loop or a poll. */
 const EQUAL_STEPS_MAX = 2;
 
@@ -14,7 +17,6 @@ export function foldedAroundHarm(
   subjects: ReadonlySet<Subject>,
   found: Case,
 ): ReadonlySet<Entry> {
-  if (entries.length <= STEPS_MAX) return new Set();
   const deeds = entries.flatMap((entry, index) => (entry.type === "deed" ? { entry, index, deed: entry.deed } : []));
   const remarked = deeds.filter(({ deed }) => subjects.has(deed.step));
   const texts = new Set(remarked.map(({ deed }) => nameOf(deed)));
@@ -28,31 +30,37 @@ export function foldedAroundHarm(
     return { entry, deed, weight, distance };
   });
   const folded = new Set<Entry>(ranked.map(({ entry }) => entry));
-  const isAlone = (entry: Entry, index: number): boolean =>
-    folded.has(entry) && [entries[index - 1], entries[index + 1]].every((other) => !other || !folded.has(other));
   for (const { entry, deed, weight } of ranked
     .filter((one) => one.weight < Infinity)
     .sort((one, other) => one.weight - other.weight || one.distance - other.distance)) {
-    if (weight > 0 && entries.length - folded.size + entries.filter(isAlone).length >= STEPS_MAX) break;
+    if (weight > 0 && entries.length - folded.size >= STEPS_MAX) break;
     folded.delete(entry);
     // Show each write together with the end of its transaction.
     for (const end of isChange(deed) ? deeds : []) if (end.deed.step === deed.end) folded.delete(end.entry);
   }
-  // Do not collapse a single row, because that saves no space.
-  return new Set(entries.filter((entry, index) => folded.has(entry) && !isAlone(entry, index)));
+  // Time that passes after the last step that matters has no part in the harm.
+  const last = deeds.findLast(({ entry }) => !folded.has(entry))?.index ?? Infinity;
+  for (const entry of entries.slice(last)) if (entry.type === "ageing") folded.add(entry);
+  return folded;
 }
 
 /**
  * Ranks a step: lower is more informative, and `Infinity` means always collapse. `texts` holds the texts of the steps
  * that have a remark.
  */
-function weightOf(deed: Deed, texts: ReadonlySet<string>, { violation, isOfKey }: Case): number {
+function weightOf(deed: Deed, texts: ReadonlySet<string>, { violation, requests, isOfKey }: Case): number {
   const places = violation.route?.places ?? [];
+  const tables = places.map(baseNameOf);
   const traits = [
-    !isStatement(deed) || deed.step.hasFailed === true || texts.has(nameOf(deed)),
+    (isStatement(deed) && deed.step.hasFailed === true) || texts.has(nameOf(deed)),
     isChange(deed) && isAt(deed, places.slice(0, 1)),
-    isOfKey(deed) || isLock(deed) || (isChange(deed) && isAt(deed, places)),
-    isChange(deed) && isSql(deed),
+    isLock(deed) || (isChange(deed) && isAt(deed, places)),
+    // The record of a key cannot explain a race between different keys.
+    isOfKey(deed) && new Set(requests.map(({ attempt }) => attempt.key)).size < Math.max(2, requests.length),
+    // If only a response is wrong, any effect may explain it.
+    isChange(deed) && places.includes(RESPONSE),
+    // Without a blamed step, the reader must look for the check that has failed.
+    violation.advice === undefined && isStatement(deed) && deed.step.reads.some((table) => tables.includes(table)),
   ];
   return traits.includes(true) ? traits.indexOf(true) + 1 : Infinity;
 }

@@ -20,6 +20,8 @@ const BODY_CHARACTERS_MAX = 100;
 /** A body up to this length is printed again, because it is more informative than "the same body". */
 const SHORT_BODY_CHARACTERS = 20;
 const VALUE_CHARACTERS_MAX = 60;
+/** The keys of a trial are random, so their ends are enough to tell them apart. */
+const TRIAL_KEY_CHARACTERS = 12;
 const FIELDS_MAX = 3;
 const MAKERS_MAX = 2;
 
@@ -66,22 +68,27 @@ function requestWords(
   shown: readonly Recorded[],
 ): Pick<TraceRow, "text" | "result" | "notes"> {
   const { attempt } = request;
-  if (isCommand(attempt.request))
-    return { text: `run ${attempt.request.path}`, result: `with the addresses of replica ${attempt.replica}` };
+  if (isCommand(attempt.request)) return { text: `run ${attempt.request.path}` };
   const before = shown.slice(0, shown.indexOf(request));
   // Do not compare keyless requests to different routes, because they are unrelated.
   const isOtherRoute = (one: Recorded) => route && attempt.key === null && !isSameTarget(one, request);
   const twins = before.filter((one) => one.attempt.key === attempt.key && !isOtherRoute(one));
   const twin = twins.find((one) => one.attempt.request.body === attempt.request.body) ?? twins[0];
   const varies = (of: (one: Recorded) => unknown): boolean => new Set(shown.map(of)).size > 1;
+  const keyCharacters = route ? TRIAL_KEY_CHARACTERS : VALUE_CHARACTERS_MAX;
   const key =
-    attempt.key === null ? "no key" : twin ? `the key of ${labelOf(twin)}` : `key ${JSON.stringify(cut(attempt.key))}`;
+    attempt.key === null
+      ? "no key"
+      : twin
+        ? `the key of ${labelOf(twin)}`
+        : `key ${JSON.stringify(cut(attempt.key, keyCharacters))}`;
   const member = memberOf(request);
+  // The row has the method and the path already.
+  const name = plainRequests(member ?? "").replace(/^[A-Z]+ \/\S* ?/, "");
+  const needsNoKey = action || history.run.endpoints[attempt.endpoint]?.keylessContract || (route && !attempt.key);
   const facts = [
-    ...(member === null || member === `${attempt.request.method} ${attempt.request.path}`
-      ? []
-      : [plainRequests(member)]),
-    ...(action || history.run.endpoints[attempt.endpoint]?.keylessContract ? [] : [key]),
+    ...(name === "" ? [] : [name]),
+    ...(needsNoKey ? [] : [key]),
     ...((member === null || action) && varies((one) => one.attempt.caller) ? [`from ${attempt.caller}`] : []),
     ...(varies((one) => one.attempt.credential) && attempt.credential !== undefined ? ["with another credential"] : []),
     ...(attempt.payload.kind === "invalid" ? ["invalid"] : []),
@@ -130,7 +137,11 @@ function responseWords(
   const { outcome, attempt, completedAt } = request;
   if (isCommand(attempt.request)) {
     const gist = outcome.kind === "responded" ? gistOf(outcome.body.text) : "";
-    return { text: describe(outcome), ...(gist && { result: `(${cut(gist, BODY_CHARACTERS_MAX)})` }) };
+    const hasEnded = outcome.kind === "responded" && outcome.exitCode === 0;
+    return {
+      text: hasEnded ? "done" : describe(outcome),
+      ...(gist && { result: `(${cut(gist, BODY_CHARACTERS_MAX)})` }),
+    };
   }
   // Omit the status for a queue message. A consumer sends none, and the recorded status only encodes how it handled the
   // message.

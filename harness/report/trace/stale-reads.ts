@@ -44,7 +44,7 @@ export function isIncrement({ step }: Deed<TracedStatement>): boolean {
 
 type Overtaken = Pick<StaleRead, "read" | "missed">;
 
-/** Finds the reads after which a rival changed their table, and whose later writes no condition stopped. */
+/** Finds the reads after which a rival changed their table, and whose writes no condition stopped. */
 function overtakenReads(deeds: readonly Deed[]): readonly Overtaken[] {
   const statements = deeds.filter(isStatement);
   const endOf = ({ step, end = step }: Deed): number => end.endedAt ?? Infinity;
@@ -55,6 +55,9 @@ function overtakenReads(deeds: readonly Deed[]): readonly Overtaken[] {
     const own = deeds.filter((one) => isSameActor(one, read));
     if (/ for (key )?share\b/.test(text) || (isOfJob && !rowsOf(read.step))) return [];
     const later = own.filter(({ step }) => step.at > at);
+    // A request may insert its row first, and commit it only if the read finds no other.
+    const isChecked = (one: Deed): boolean => rowsOf(read.step) === 0 && isAt(one, read.step.reads) && endOf(one) > at;
+    const decided = [...later, ...own.filter(isChecked)];
     if (!isOfJob && later.some((one) => isStatement(one) && wasStopped(one) && canSee(read.step, one.step))) return [];
     // Two job runs or two requests may share a process. In that case, look for two identical reads that both precede
     // the write.
@@ -75,7 +78,7 @@ function overtakenReads(deeds: readonly Deed[]): readonly Overtaken[] {
               other.step.at > at && endOf(other) < twin.step.at && isLasting(other) && canSee(read.step, other.step),
           )
         );
-      return !own.includes(one) && later.some((effect) => isLasting(effect) && endOf(effect) > endOf(one));
+      return !own.includes(one) && decided.some((effect) => isLasting(effect) && endOf(effect) > endOf(one));
     });
     return missed ? { read, missed } : [];
   });
@@ -101,8 +104,8 @@ function unlessGuarded(
   const writes = statements.filter(
     (one) => isChange(one) && one.step.transaction === read.step.transaction && isAt(one, read.step.reads),
   );
-  const hasWritten = writes.some((one) => earlier.includes(one));
-  // A read after the last write to its table only fetches the result.
+  const hasWritten = rowsOf(read.step) !== 0 && writes.some((one) => earlier.includes(one));
+  // A read after the last write to its table only fetches the result, unless it finds no row.
   if (hasWritten && writes.every((one) => earlier.includes(one))) return undefined;
   const isShared = isOfBoth(read);
   const findsRows = Boolean(rowsOf(read.step)) && !missed.step.text.startsWith("insert");

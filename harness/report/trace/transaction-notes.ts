@@ -6,7 +6,7 @@ import { type Deed, isLasting, isSameActor, isStatement, note, type Remark } fro
 const NOTES_MAX = 2;
 
 /** The `begin` of a transaction that the same request has open on another connection. */
-export function openBeside({ own }: Case, write: Deed<TracedStatement>): Deed | undefined {
+export function openBeside({ own }: Pick<Case, "own">, write: Deed<TracedStatement>): Deed | undefined {
   const { at, connection } = write.step;
   return own
     .filter(isStatement)

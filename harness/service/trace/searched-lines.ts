@@ -10,6 +10,7 @@ import type { Target } from "../../model/target/target.ts";
 import { isDataStatement } from "../../model/text/sql.ts";
 import { handlerFinder } from "../hooks/jvm-handlers.ts";
 import { repositoryOf } from "../hooks/line-hook.ts";
+import { withoutLinks } from "../sandbox/paths.ts";
 import type { SourceFile } from "../source/project-files.ts";
 
 const TOKEN = /\$\d+|\w+|[^\s"`]/g;
@@ -22,13 +23,21 @@ const OMITTED = '(?:[^;"`]|"\\s*\\+\\s*"|\\\\"){0,2000}?';
 const [START, END] = ["(?<=[\"'`;]\\s{0,80}|^)", '\\s*(?:;|["\'`](?!\\s*\\+\\s*"))'];
 const COMMENT = /^[ \t]*(\/\/|--|#|\/?\*).*/gm;
 
-export const textsOf = onceFor(({ directory, file, texts }: Target): readonly SourceFile[] => {
-  const project = resolve(directory, file.start?.directory ?? ".");
-  const folder = relative(repositoryOf(project) ?? project, project);
-  return (texts?.() ?? []).map(({ path, text }) => ({ path: join(folder, path), text }));
+export const textsOf = onceFor((target: Target): readonly SourceFile[] => {
+  const folder = relative(rootOf(target), projectOf(target));
+  return (target.texts?.() ?? []).map(({ path, text }) => ({ path: join(folder, path), text }));
 });
 const finders = onceFor((target: Target) => lineFinder(textsOf(target)));
 const handlerFinders = onceFor((target: Target) => handlerFinder(textsOf(target)));
+
+/** The folder at which the paths of source lines start. */
+export function rootOf(target: Target): string {
+  return repositoryOf(projectOf(target)) ?? projectOf(target);
+}
+
+function projectOf({ directory, file }: Target): string {
+  return withoutLinks(resolve(directory, file.start?.directory ?? "."));
+}
 
 export function withHandler(trace: Trace, route: string, target: Target): Trace {
   const hasStacks = trace.steps.some(({ source, isSearched }) => source && !isSearched);

@@ -1,9 +1,10 @@
 /** Suggests fixes for work that a fault leaves undone or half done. */
 
 import { isAt, isChange, isLasting, isRemoval, isSql, isWrite, note } from "../../../report/trace/timeline.ts";
+import { openBeside } from "../../../report/trace/transaction-notes.ts";
 import { ignoredErrorIn } from "../ignored-error.ts";
 import { redoneAfterError } from "../route-remarks.ts";
-import { committedAt, quoted, type Repair, type Seen, type Statement, tablesOf } from "./seen.ts";
+import { committedAt, isFirstAccepted, quoted, type Repair, type Seen, type Statement, tablesOf } from "./seen.ts";
 
 /** Detects a success response that is sent before the work, or a job for it, has been committed. */
 export function earlyAcknowledgement(seen: Seen): Repair | undefined {
@@ -12,7 +13,7 @@ export function earlyAcknowledgement(seen: Seen): Repair | undefined {
   // For SQLite, only the timestamps in the trace show whether the failed statement ran after the response.
   const refusedAt = statements.find(({ step }) => step.hasFailed)?.step.at ?? 0;
   const isLate = trial.end.isInJob || refusedAt > (request?.completedAt ?? Infinity);
-  if (!isLate || violation.harm !== "lost" || trial.end.responses[0]?.reading !== "success") return undefined;
+  if (!isLate || violation.harm !== "lost" || !isFirstAccepted(seen)) return undefined;
   const isOfJob = ({ step }: Statement): boolean => step.worker !== undefined || step.isBackground === true;
   if (request === undefined || statements.some((one) => isOfJob(one) && one.step.kind === "write" && isChange(one)))
     return undefined;
@@ -68,7 +69,7 @@ export function swallowedError(seen: Seen): Repair | undefined {
   const write = first.findLast(
     (one) => one.step.transaction === refused?.step.transaction && isWrite(one) && isAt(one, route.places),
   );
-  const isAccepted = trial.end.responses[0]?.reading === "success" && trial.fault?.id === "write-refused";
+  const isAccepted = isFirstAccepted(seen) && trial.fault?.id === "write-refused";
   const isLostDespiteSuccess = isAccepted && !trial.end.isInJob && violation.harm === "lost";
   if (!write || !isSql(write) || !isLostDespiteSuccess) return undefined;
   const isOtherStatement = refused !== write && (ignored !== undefined || (refused?.step.at ?? 0) > write.step.at);
@@ -105,6 +106,24 @@ export function repeatedByErrorPath({ first, route, violation }: Seen): Repair |
   );
 }
 
+/** Detects a write that stays after a rollback, because it did not use the connection of the open transaction. */
+export function writeBesideTransaction({ deeds, statements, effects, fitsTransaction }: Seen): Repair | undefined {
+  const isLeft = (one: Statement): boolean => {
+    const begin = effects.includes(one) ? openBeside({ own: deeds }, one) : undefined;
+    return begin !== undefined && begin.fate !== "committed";
+  };
+  const write = fitsTransaction ? statements.find(isLeft) : undefined;
+  return (
+    write && {
+      id: "commit-writes-together",
+      about: write.step,
+      title: "send this statement through the open transaction",
+      text: "It uses another connection, such as one from the pool, so a rollback does not undo it.",
+      facts: [`${quoted(write)} is committed, and the transaction around it is not.`],
+    }
+  );
+}
+
 export function severalTransactions(seen: Seen): Repair | undefined {
   const { first, last, fitsTransaction, route } = seen;
   const { plan, end } = seen.trial;
@@ -124,12 +143,12 @@ export function severalTransactions(seen: Seen): Repair | undefined {
   const skipped = at.kind === "read" && id === "write-refused" ? last.find(isSkipped)?.step.writes[0] : undefined;
   const place = stopsWrite ? at.place : skipped;
   // If the client got a success, the service swallowed the error, and a single transaction alone would not fix that.
-  if (place === undefined || kept === undefined || end.responses[0]?.reading === "success") return undefined;
+  if (place === undefined || kept === undefined || isFirstAccepted(seen)) return undefined;
   return {
     id: "commit-writes-together",
     about: kept.step,
     title: "commit all writes of the request in one transaction",
-    text: `Run this statement in the transaction that writes to ${place}, on the same connection. A fault between two transactions leaves one without the other.`,
+    text: `Run this statement and the write to ${place} in one transaction, on one connection. Otherwise a fault between them leaves one without the other.`,
     facts: [`${quoted(kept)} is committed, and the later write to ${place} is not.`],
   };
 }

@@ -89,9 +89,11 @@ export function keysInMemory({ trial, last, effects }: Seen): Repair | undefined
 export function unrecordedRequest(seen: Seen): Repair | undefined {
   const { group, trial, violation, first, last } = seen;
   const again = last.find((one) => isLasting(one) && first.some(({ step }) => step.text === one.step.text));
+  const isStored = first.some((one) => one.step.hasKey && isWrite(one));
+  const miss = last.find(({ step }) => !isStored && step.kind === "read" && step.hasKey && rowsOf(step) === 0);
   const isLookup = (one: Statement): boolean =>
     one.step.kind === "read"
-      ? one.step.hasKey === true
+      ? one.step.hasKey === true && (isStored || rowsOf(one.step) !== 0)
       : one.step.writes.length > 0 && (!isChange(one) || upsertClauseOf(one.step.text) !== undefined);
   const isAccepted = trial.end.responses.every(({ reading }) => reading === "success");
   const hasRunTwice = violation.harm === "twice" && trial.sent.length >= 2 && isAccepted;
@@ -102,7 +104,8 @@ export function unrecordedRequest(seen: Seen): Repair | undefined {
   return (
     id && {
       id: "recognise-retries",
-      about: again.step,
+      about: (miss ?? again).step,
+      ...(miss && { notes: [note(miss.step, () => `this finds nothing, because no statement has stored ${id}`)] }),
       title: `record ${id}, and skip the work if it is there`,
       text: [
         `Insert ${id} under a unique index, first in ${transactionOf(seen)}. Go on only if it was new. A null conflicts with nothing.`,

@@ -64,6 +64,12 @@ export function seenIn(failed: FailedTrial): Seen {
   };
 }
 
+/** Whether the trial's first request got a success. A duplicate may have had its response earlier. */
+export function isFirstAccepted({ trial, history: { attempts } }: Seen): boolean {
+  const earlier = attempts.filter(({ completedAt }) => completedAt < (attempts[0]?.completedAt ?? 0));
+  return trial.end.responses[earlier.length]?.reading === "success";
+}
+
 export function quoted({ step }: Statement): string {
   return `\`${shortStatement(step.text, QUOTED_CHARACTERS.wanted, QUOTED_CHARACTERS.most)}\``;
 }

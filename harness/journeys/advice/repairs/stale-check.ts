@@ -3,7 +3,7 @@ import { byRanks } from "../../../core/by-ranks.ts";
 import { lineText } from "../../../core/source-line.ts";
 import { isRaceForLimit } from "../../../model/run/trial-plan.ts";
 import { baseNameOf } from "../../../model/run/writes.ts";
-import { setClauseOf, whereClauseOf } from "../../../model/text/sql.ts";
+import { columnsEqualIn, setClauseOf, whereClauseOf } from "../../../model/text/sql.ts";
 import { isIncrement, loadsRelation, type StaleRead, staleReads } from "../../../report/trace/stale-reads.ts";
 import { isAt, isLasting, isSameActor, rowsOf } from "../../../report/trace/timeline.ts";
 import { isSurplus } from "../../judge/differences.ts";
@@ -36,9 +36,10 @@ export function staleCheckIn(seen: Seen): StaleCheck | undefined {
   const isLimit = plan !== undefined && isRaceForLimit(plan);
   const wrongCells = seen.wrong.flatMap(({ change }) => (change.kind === "update" ? change.place : []));
   const contested = plan?.contested?.length ? plan.contested : wrongCells;
-  const all = staleReads(seen.deeds, contested)
+  const stale = staleReads(seen.deeds, contested)
     .map((one) => checkOf(seen, one, isLimit))
     .filter((one) => !isHarmless(seen, one) && !isOfLog(seen, one));
+  const all = preferring(stale, (one) => rereadOf(seen, one) === undefined);
   // If two requests change different rows, they can conflict only by storing the same value, such as a user name that
   // both found to be free.
   const [shared, ...others] = all.filter(({ isShared, kind }) => isShared && kind !== "other");
@@ -69,17 +70,28 @@ function preferring(checks: readonly StaleCheck[], isBetter: (one: StaleCheck) =
 }
 
 /** Whether the trace shows that the request did not act on the stale value. */
-function isHarmless({ statements, wrong }: Seen, { read, missed, write }: StaleCheck): boolean {
+function isHarmless(seen: Seen, check: StaleCheck): boolean {
+  const { read, write } = check;
   if (write === undefined || !write.step.text.startsWith("update")) return false;
   // An optimistic lock has accepted the write, so its row had not changed.
   if (/\bwhere\b.*(version|revision) ?= ?[$?]/.test(write.step.text)) return true;
-  // The request has read the row again, and both changes have lasted. So another check let it through.
-  const hasBoth =
-    !isIncrement(write) &&
-    wrong.some((one) => one.side === "other" && isSurplus(one) && isAt(write, [one.change.place]));
-  const isFresh = ({ step }: Statement): boolean =>
-    step.text === read.step.text && step.at > committedAt(missed) && step.at < write.step.at;
-  return hasBoth && statements.some((one) => isFresh(one) && isSameActor(one, read));
+  // If other code has read the row again, the first read may still have decided whether to write.
+  const again = rereadOf(seen, check);
+  return again !== undefined && String(again.step.source?.map(lineText)) === String(read.step.source?.map(lineText));
+}
+
+/** The request has read the row again, and both changes have lasted. So another check may have let it through. */
+function rereadOf({ statements, wrong }: Seen, { read, missed, write }: StaleCheck): Statement | undefined {
+  if (write === undefined || !write.step.text.startsWith("update") || isIncrement(write)) return undefined;
+  if (!wrong.some((one) => one.side === "other" && isSurplus(one) && isAt(write, [one.change.place]))) return undefined;
+  const isFresh = ({ step }: Statement): boolean => step.at > committedAt(missed) && step.at < write.step.at;
+  return statements.find(
+    (one) =>
+      one.step.text === read.step.text &&
+      one.step.digest === read.step.digest &&
+      isFresh(one) &&
+      isSameActor(one, read),
+  );
 }
 
 /** Whether the rival has only updated a log, such as the user's session. Nearly every request reads that row first. */
@@ -136,10 +148,9 @@ function checkOf({ statements, wrong, group }: Seen, stale: StaleRead, isLimit: 
  * Whether the read finds a value unused, and both requests then store it, as when both rename a row to the same name.
  */
 function takesFreeValue({ read, missed, write }: Pick<StaleCheck, "read" | "missed" | "write">): boolean {
-  const columnsIn = (text: string): readonly string[] => text.match(/\w+(?= ?= ?[$?])/g) ?? [];
-  const sought = columnsIn(whereClauseOf(read.step.text));
+  const sought = columnsEqualIn(whereClauseOf(read.step.text));
   const setsSought = (one: Statement | undefined): boolean =>
-    columnsIn(setClauseOf(one?.step.text ?? "")).some((name) => sought.includes(name));
+    columnsEqualIn(setClauseOf(one?.step.text ?? "")).some((name) => sought.includes(name));
   return rowsOf(read.step) === 0 && setsSought(missed) && setsSought(write);
 }
 
@@ -159,5 +170,11 @@ function costsOf({ kind, read: { step }, write }: StaleCheck): readonly number[]
   if (kind !== "absence" && kind !== "sum") return [isElsewhere];
   // Rank sorted and joined queries lower, because an existence or limit check seldom needs either.
   const isList = kind === "sum" ? !AGGREGATE.test(step.text) : Boolean(rowsOf(step));
-  return [Number(isList), isElsewhere, Number(/\border by\b/.test(step.text)), Number(step.reads.length > 1)];
+  return [
+    Number(isList),
+    Number(!step.seeksNewRow),
+    isElsewhere,
+    Number(/\border by\b/.test(step.text)),
+    Number(step.reads.length > 1),
+  ];
 }

@@ -1,24 +1,53 @@
 /** What triggers a cause and how to repair it, as labelled lines for every format. */
 
-import { grouped } from "../../../core/grouped.ts";
+import { firstOfEach, grouped } from "../../../core/grouped.ts";
 import { shellWord } from "../../../core/shell-word.ts";
 import { sourceText } from "../../../core/source-line.ts";
+import { placeInWords } from "../../../model/run/plain-places.ts";
 import { triggerText } from "../../failures/trigger.ts";
 import type { ReportedViolation } from "../../report.ts";
-import type { FailedRoute } from "../../reported-route.ts";
 import { scriptNameOf } from "../../reported-script.ts";
 import { sequenceLines } from "../../reported-sequence.ts";
+import { capitalized } from "../capitalized.ts";
 import { sourceOf } from "./failure-source.ts";
 import { interleavingTitle } from "./interleaving-text.ts";
 import { recipeLines } from "./recipe-lines.ts";
-import type { Line } from "./shown-failure.ts";
-import type { ToldCause } from "./told-causes.ts";
+import { type Line, shownFailure } from "./shown-failure.ts";
+import { harmText, type ToldCause } from "./told-causes.ts";
 
-export const NO_DIAGNOSIS = "The history shows what happened, but does not prove which change repairs it.";
+/** Further harms get only their names. */
+const HARMS_WITH_FIGURES_MAX = 4;
 
 export function triggerLines(cause: ToldCause): readonly Line[] {
   const source = sourceOf(cause);
   return [...occasionLines(cause), ...(source ? [["code", sourceText(source)] as const] : [])];
+}
+
+/** What is wrong, and when: all that a reader needs before the steps. */
+export function factLines(cause: ToldCause): readonly Line[] {
+  const { route, expected, actual } = shownFailure(cause);
+  const harms = otherHarmsOf(cause);
+  const lines: Line[] = [
+    ["actual", route?.got ?? actual],
+    ["expected", route?.expected ?? expected],
+    ...(harms.length > 0 ? [["also", harms.join("; ")] as const] : []),
+  ];
+  return [...lines, ...(route?.details ?? []).map((text): Line => ["note", text]), ...triggerLines(cause)];
+}
+
+/** Names each harm of the cause that its headline leaves out, whichever trial has shown it. */
+export function otherHarmsOf({ lead, others }: ToldCause): readonly string[] {
+  const [, ...rest] = firstOfEach([lead, ...others].flatMap(harmsIn), ({ site }) => site);
+  return rest.map(({ site, text, hasFigures }, at) =>
+    hasFigures && at >= HARMS_WITH_FIGURES_MAX ? placeInWords(site) : text,
+  );
+}
+
+function harmsIn(violation: ReportedViolation): readonly { site: string; text: string; hasFigures?: true }[] {
+  const { route, harm, kind } = violation;
+  if (route?.harms?.length) return route.harms.map((one) => ({ ...one, hasFigures: true }));
+  if (route) return [{ site: kind ?? "", text: route.problem }];
+  return harm ? [{ site: harm, text: harmText(harm, violation) }] : [];
 }
 
 function occasionLines(cause: ToldCause): readonly Line[] {
@@ -26,7 +55,8 @@ function occasionLines(cause: ToldCause): readonly Line[] {
   const { route } = cause.lead;
   if (route) {
     const others = otherRoutesOf(cause, (name) => withOwnLine(cause, name));
-    const seen = cause.recipe ? ` (${seenText(cause.recipe)})` : "";
+    const { failed = 0, tries = 0 } = cause.recipe ?? {};
+    const seen = failed < tries ? ` (seen in ${failed} of ${tries} tries)` : "";
     return [
       ["trigger", `${route.trigger ?? route.trial}${seen}`],
       ...(others.length > 0 ? [["also in", others.join(", ")] as const] : []),
@@ -61,11 +91,6 @@ export function otherRoutesOf(cause: ToldCause, describe = (name: string) => nam
   ];
 }
 
-function seenText({ failed, tries }: { readonly failed: number; readonly tries: number }): string {
-  if (failed < tries) return `seen in ${failed} of ${tries} tries`;
-  return `seen ${["once", "twice"][failed - 1] ?? `${failed} times`}`;
-}
-
 /** Adds the route's own source line if it differs, because two routes may reach one defect from different lines. */
 function withOwnLine(cause: ToldCause, name: string): string {
   const own = cause.others.find(({ route }) => route?.name === name && route.source)?.route?.source;
@@ -73,31 +98,26 @@ function withOwnLine(cause: ToldCause, name: string): string {
   return text === undefined || text === ofLead ? name : `${name} (${text})`;
 }
 
-/** The lines for a journey's failure. They replace its message, whose content they include. */
-export function routeFailureLines(cause: ToldCause, { got, expected, details }: FailedRoute): readonly Line[] {
-  return [
-    ...triggerLines(cause),
-    ["actual", got],
-    ["expected", expected],
-    ...details.map((text): Line => ["detail", text]),
-  ];
-}
-
 /** The command that reproduces a failure without Idemproof. `page`: the path of report.html, which lies beside the script. */
 export function scriptLines({ id, script }: ReportedViolation, page = ""): readonly Line[] {
-  if (script === undefined) return [];
-  if ("whyNot" in script) return [["script", `none: ${script.whyNot}`]];
+  if (script === undefined || "whyNot" in script) return [];
   const file = shellWord(page.replace(/[^/\\]*$/, "") + scriptNameOf(id));
   const words = [...script.secrets.map((name) => `${name}=…`), "node", file, script.urls > 1 ? "URL_1 URL_2" : "URL"];
   return [["script", [...words, ...(script.flags ?? [])].join(" ")]];
 }
 
-export function adviceLines({ trigger, advice, repair }: ReportedViolation): readonly Line[] {
-  if (trigger === undefined) return repair === undefined ? [] : [["repair", repair]];
-  if (advice === undefined) return [["repair", `unknown. ${NO_DIAGNOSIS}`]];
+export function adviceLines({ advice, repair }: ReportedViolation): readonly Line[] {
+  if (advice === undefined) return repair === undefined ? [] : [["repair", repair]];
   return [
-    ["repair", `${advice.title} (${advice.id})`],
+    ["repair", advice.title],
     ...(advice.steps?.map((step, at): Line => [`step ${at + 1}`, step]) ?? [["how", advice.text] as const]),
     ...advice.facts.map((fact): Line => ["evidence", fact]),
   ];
+}
+
+/** The repair as one paragraph, without its evidence. One with several steps gets only its title. */
+export function shortAdviceLines(violation: ReportedViolation): readonly Line[] {
+  if (violation.advice === undefined) return adviceLines(violation);
+  const { title, text, steps } = violation.advice;
+  return [["repair", `${capitalized(title)}. ${steps ? `The ${steps.length} steps are in report.html.` : text}`]];
 }

@@ -2,15 +2,23 @@
 import type { ReportedViolation } from "../../report.ts";
 import { logLines, type Paint, traceLines } from "./trace-text.ts";
 
-export function violationLines({ trace, witnesses }: ReportedViolation, paint?: Paint): readonly string[] {
+/** With `width`, a trace has its short form, without the logs. */
+export function violationLines(
+  { trace, witnesses }: ReportedViolation,
+  paint?: Paint,
+  width?: number,
+): readonly string[] {
   if (trace === undefined)
     return witnesses.map(
       ({ id, request, invokedAt, completedAt, outcome }) =>
         `${seconds(invokedAt)} to ${completedAt === null ? "?" : seconds(completedAt)}  ${id}  ${request}  ${outcome}`,
     );
-  const logs = logLines(trace).map((line) => `  ${paint?.dim(line) ?? line}`);
+  const logs = (width ? [] : logLines(trace)).map((line) => `  ${paint?.dim(line) ?? line}`);
   const curls = (trace.curl ?? []).map((line) => `  ${line}`);
-  return [...traceLines(trace, paint), ...[logs, curls].flatMap((part) => (part.length === 0 ? [] : ["", ...part]))];
+  return [
+    ...traceLines(trace, paint, width),
+    ...[logs, curls].flatMap((part) => (part.length === 0 ? [] : ["", ...part])),
+  ];
 }
 
 function seconds(micros: number): string {

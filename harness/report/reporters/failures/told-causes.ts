@@ -1,5 +1,6 @@
 /** Prepares a report's causes for display, in reading order: harm, then contract violations, then recommendations. */
 
+import type { SourceExcerpt } from "../../../core/source-line.ts";
 import { blockedText } from "../../../core/span-text.ts";
 import { HARMS, type Harm } from "../../../model/target/harm.ts";
 import { withIds } from "../../finding-id.ts";
@@ -8,6 +9,8 @@ import { isJoined } from "../../parts/report-parts.ts";
 import type { Report, ReportedViolation } from "../../report.ts";
 import { routeHeadline, severityOf } from "../../reported-route.ts";
 import { capitalized } from "../capitalized.ts";
+import { excerptIn } from "./code-lines.ts";
+import { sourceOf } from "./failure-source.ts";
 import { keylessWords } from "./keyless-words.ts";
 
 type Minimising = Pick<NonNullable<Report["causes"]>[number], "recipe" | "notMinimised" | "operations">;
@@ -30,6 +33,14 @@ export interface ToldCause extends Minimising {
    * The target name to pass to `again`. Null if `again` cannot be used, since it keeps only failures that fail a run.
    */
   readonly target: string | null;
+  /** The route of a described operation. The title of a journey starts with its route already. */
+  readonly routeName?: string | undefined;
+  /** The code around the line to change. */
+  readonly code?: SourceExcerpt | undefined;
+  /** The number by which `idemproof accept` knows it. */
+  readonly number?: number | undefined;
+  /** The run had `--against`, which calls a known failure old. */
+  readonly isOld?: boolean;
   /** The part that found this cause, such as `deliveries`. Set only for a target file with several parts. */
   readonly part?: string;
 }
@@ -69,17 +80,23 @@ function causesOf(report: Report): ToldCause[] {
           others,
           scenarios: scenarios ?? [...new Set([lead, ...others].map(({ scenario }) => scenario))],
           isKnown: [lead, ...others].every((one) => isKnown(report, one)),
+          routeName: lead.route || lead.isOfJourney ? undefined : routeOf(report, lead),
+          isOld: report.against !== undefined,
           isAdvice: invariant.level !== "must",
           target: invariant.level === "must" && report.verdict === "fail" && !report.shards ? report.target : null,
         },
       ];
     },
   );
-  return withIds(report, told);
+  return withIds(report, told).map((cause) => ({ ...cause, code: excerptIn(report.code, sourceOf(cause)?.[0]) }));
+}
+
+function routeOf({ routes }: Report, { operation = "" }: ReportedViolation): string | undefined {
+  return routes?.find(({ operations }) => operations.includes(operation))?.route;
 }
 
 /** Describes a harm. Queues need other words, because a message has no client and no response. */
-function harmText(harm: Harm, { witnesses, kind, durationMs }: ReportedViolation): string {
+export function harmText(harm: Harm, { witnesses, kind, durationMs }: ReportedViolation): string {
   if (kind === "claim-outlasts-client") return `a key is ${blockedText(durationMs)}`;
   if (harm === "stuck" && kind === "blocked-message") return "other messages wait behind one that always fails";
   if (kind === "wrong-final-state") return "the object ends in an old or wrong state";
@@ -112,12 +129,17 @@ export function causeWith(causes: readonly ToldCause[], defect: Defect): ToldCau
 
 /** Returns the title suffix that says why a cause does not fail the run, or an empty string. */
 export function standingText(cause: ToldCause): string {
-  return cause.isAdvice ? " (a recommendation)" : cause.isKnown ? " (known)" : "";
+  return cause.isAdvice ? " (a recommendation)" : cause.isKnown ? ` (${cause.isOld ? "old" : "known"})` : "";
 }
 
 /** Returns the headline prefix that names the cause's part, such as `[deliveries] `. */
 export function partPrefix({ part }: ToldCause): string {
   return part === undefined ? "" : `[${part}] `;
+}
+
+/** Like `partPrefix`, followed by the route if the headline lacks it. */
+export function headlinePrefix(cause: ToldCause): string {
+  return partPrefix(cause) + (cause.routeName ? `${cause.routeName}: ` : "");
 }
 
 /** Returns the headline for a cause without an excerpt of the history, as in a client test. */

@@ -2,9 +2,11 @@
 
 import { aroundErrors } from "../../../core/around-errors.ts";
 import { lineText } from "../../../core/source-line.ts";
+import { truncated } from "../../../core/truncated.ts";
 import { shortStatement } from "../../../model/text/short-statement.ts";
 import type { ReportedTrace, TraceRow } from "../../reported-trace.ts";
 import { counted } from "../counted.ts";
+import { hanging } from "../terminal/wrapped.ts";
 
 export interface NumberedRow extends TraceRow {
   /** The row number, starting at 1. The texts of other rows refer to it. */
@@ -21,6 +23,10 @@ const PLAIN: Paint = { mark: String, fault: String, dim: String };
 const STATEMENT_CHARACTERS = { wanted: 100, most: 160 };
 /** Longer limits for a highlighted statement, or one about the key, because the defect may be in its condition. */
 const MARKED_CHARACTERS = { wanted: 150, most: 400 };
+/** A text is never cut to less, so that it still names its table. */
+const TEXT_CHARACTERS_MIN = 30;
+/** A result is never cut to less, so that a number of rows or the code of an error stays whole. */
+const RESULT_CHARACTERS_MIN = 16;
 const LOG_LINES_MAX = 8;
 const LOG_CHARACTERS_MAX = 160;
 
@@ -54,41 +60,44 @@ export function foldText(rows: readonly NumberedRow[]): string {
   return counted(rows.length, rows.every(({ kind }) => kind === "statement") ? "more statement" : "more step");
 }
 
-export function traceLines(trace: ReportedTrace, paint: Paint = PLAIN): readonly string[] {
+/** With `width`, the lines fit into that many columns, and only a gap in the numbers shows that steps are folded. */
+export function traceLines(trace: ReportedTrace, paint: Paint = PLAIN, width?: number): readonly string[] {
   const digits = String(trace.rows.length).length;
-  const width = Math.max(...trace.rows.map((row) => makerOf(row).length));
-  const indent = " ".repeat(2 + digits + 2 + width + 1);
+  const makerWidth = Math.max(...trace.rows.map((row) => (row.isFolded ? 0 : makerOf(row).length)));
+  const indent = " ".repeat(2 + digits + 2 + makerWidth + 1);
+  const fitted = (start: string, text: string) => hanging(start, text, width ?? Infinity);
   const lines = rowGroups(trace).flatMap((row) => {
-    if (Array.isArray(row)) return paint.dim(`${indent}    … ${foldText(row)}`);
-    const line = `${row.mark ? "✗" : " "} ${String(row.number).padStart(digits)}  ${makerOf(row).padEnd(width)} ${rowText(row)}`;
-    const code = row.source?.[0] ? paint.dim(`  ${lineText(row.source[0])}`) : "";
+    if (Array.isArray(row)) return width ? [] : paint.dim(`${indent}    … ${foldText(row)}`);
+    const start = `${row.mark ? "✗" : " "} ${String(row.number).padStart(digits)}  ${makerOf(row).padEnd(makerWidth)} `;
+    const place = row.source?.[0] ? lineText(row.source[0]) : "";
+    const code = place && `  ${width ? place.replace(/.*\//, "") : place}`;
+    const line = start + rowText(row, width && width - start.length - code.length);
     return [
-      (row.mark ? paint.mark(line) : row.kind === "fault" ? paint.fault(line) : line) + code,
-      ...(row.mark ? [paint.mark(`${indent}      ^ ${row.mark}`)] : []),
-      ...(row.notes ?? []).map((note, index) => `${indent}      ${index === 0 && !row.mark ? "^" : " "} ${note}`),
+      (row.mark ? paint.mark(line) : row.kind === "fault" ? paint.fault(line) : line) + (code && paint.dim(code)),
+      ...(row.mark ? fitted(`${indent}      ^ `, row.mark).map((text) => paint.mark(text)) : []),
+      ...(row.notes ?? []).flatMap((note, at) => fitted(`${indent}      ${at === 0 && !row.mark ? "^" : " "} `, note)),
     ];
   });
-  return [...lines, ...trace.omissions.map((omission) => paint.dim(`  ${omission}`))];
+  return [...lines, ...trace.omissions.flatMap((omission) => fitted("  ", omission)).map((text) => paint.dim(text))];
 }
 
-/** Returns a row's text. Shortens a long SQL statement, starting with its column lists. */
-export function shortText({ kind, text, mark, notes, isOfKey, about }: TraceRow): string {
+/** Returns a row's text. Shortens a long SQL statement, starting with its column lists, and cuts it to fit `room`. */
+export function shortText({ kind, text, mark, notes, isOfKey, about }: TraceRow, room = Infinity): string {
   const isSql = kind === "statement" || kind === "missing";
   const { wanted, most } = mark || notes || isOfKey ? MARKED_CHARACTERS : STATEMENT_CHARACTERS;
-  return `${isSql ? shortStatement(text, wanted, most) : text}${about === undefined ? "" : ` (for ${about})`}`;
+  const short = isSql ? shortStatement(text, Math.min(wanted, room), most) : text;
+  const fitting = short.length > room ? truncated(short, Math.max(room - 1, TEXT_CHARACTERS_MIN)) : short;
+  return `${fitting}${about === undefined ? "" : ` (for ${about})`}`;
 }
 
-function rowText(row: TraceRow): string {
+function rowText(row: TraceRow, room = Infinity): string {
   const { kind, result } = row;
-  const after =
-    result === undefined
-      ? ""
-      : kind === "request"
-        ? `  (${result})`
-        : kind === "response"
-          ? ` ${result}`
-          : `  → ${result}`;
-  return `${ARROWS[kind]}${shortText(row)}${after}`;
+  const start = ARROWS[kind];
+  const resultIn = (text = ""): string =>
+    text && (kind === "request" ? `  (${text})` : kind === "response" ? ` ${text}` : `  → ${text}`);
+  const fitting = (left: number) => resultIn(result && truncated(result, Math.max(RESULT_CHARACTERS_MIN, left)));
+  const text = start + shortText(row, room - start.length - fitting(0).length);
+  return text + fitting(room - text.length - resultIn("…").length);
 }
 
 /** Formats the logs. A long log is cut to the lines around its first and last error. */

@@ -12,7 +12,7 @@ function head(sketch: HistorySketch): { readonly headline: string; readonly lead
   const judgement = judge(historyOf(sketch.events()), invariants);
   const report = reportOf(judgement);
   const page = htmlReport(report, excerptsOf(judgement, report));
-  const [, headline = "", lead = ""] = /<h1[^>]*>(.*?)<\/h1><p>(.*?)<\/p>/s.exec(page) ?? [];
+  const [, headline = "", lead = ""] = /<h1[^>]*>(?:POST \S+: )?(.*?)<\/h1><p>(.*?)<\/p>/s.exec(page) ?? [];
   return { headline, lead: lead.replace(/<[^>]+>/g, "") };
 }
 

@@ -6,7 +6,7 @@ import { capitalized } from "../capitalized.ts";
 import { narrativeOf } from "./failures/narrative.tsx";
 
 export function Lead({ violation, excerpt }: { violation: ReportedViolation; excerpt: Excerpt | null }): VNode {
-  if (violation.route) return <p>{`${violation.route.details.join(". ")}.`}</p>;
+  if (violation.route) return <p>{violation.route.details.map((text) => `${text}. `)}</p>;
   if (excerpt === null || excerpt.requests.length === 0) return <p>{violation.message}</p>;
   const { message, faults = [] } = violation;
   return (

@@ -4,20 +4,27 @@
  */
 
 import type { VNode } from "preact";
+import { numberedFindings } from "../../numbered.ts";
 import type { Report } from "../../report.ts";
 import { capitalized } from "../capitalized.ts";
-import { likelyFacts, questionsOf, type Warning } from "../questions.ts";
+import { likelyFacts, type Warning } from "../questions.ts";
 import { ACCEPT_LABEL, acceptCommand, repeatTable, shownChoices } from "../repeat-table.ts";
 import { TraceView } from "./failures/trace-view.tsx";
 import { Table } from "./table.tsx";
 
 export function Questions({ report }: { report: Report }): VNode | null {
-  const questions = questionsOf(report);
+  const questions = numberedFindings(report).flatMap((one) => ("question" in one ? one : []));
   if (questions.length === 0) return null;
   return (
     <ul id="questions" class="reasons">
-      {questions.map((one, at) => (
-        <Question key={one.message} question={one} command={acceptCommand(report, one)} isFirst={at === 0} />
+      {questions.map(({ question: one, number }, at) => (
+        <Question
+          key={one.message}
+          question={one}
+          number={number}
+          command={acceptCommand(report, one)}
+          isFirst={at === 0}
+        />
       ))}
     </ul>
   );
@@ -25,10 +32,12 @@ export function Questions({ report }: { report: Report }): VNode | null {
 
 function Question({
   question,
+  number,
   command,
   isFirst,
 }: {
   question: Warning;
+  number: number;
   command: string | undefined;
   isFirst: boolean;
 }): VNode {
@@ -36,7 +45,7 @@ function Question({
   const choices = [...shownChoices(question), ...(command ? [{ when: ACCEPT_LABEL, line: command }] : [])];
   return (
     <li>
-      <strong>Question: </strong>
+      <strong>{`Question [${number}]: `}</strong>
       {question.message}
       {likelyFacts(question).map(([label, text]) => (
         <p key={label}>

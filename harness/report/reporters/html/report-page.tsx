@@ -1,6 +1,7 @@
 /** The whole report as one HTML file. It works without a network and without scripts. */
 
 import type { Excerpt } from "../../failures/excerpt.ts";
+import { numberedFindings } from "../../numbered.ts";
 import type { Report } from "../../report.ts";
 import { counted } from "../counted.ts";
 import { failureCounts, knownNoun } from "../failures/known-text.ts";
@@ -43,7 +44,10 @@ interface PageProps {
 }
 
 function pageOf({ report, excerpts }: PageProps): string {
-  const causes = toldCauses(report).map((cause) => {
+  const numbered = numberedFindings(report);
+  const causes = toldCauses(report).map((told) => {
+    const { number } = numbered.find((one) => "failure" in one && one.failure.lead.id === told.lead.id) ?? {};
+    const cause = { ...told, number };
     const excerpt = excerpts.find(({ violation }) => violation === cause.lead.id) ?? null;
     return { cause, excerpt, headline: headlineOf(shownFailure(cause), excerpt) };
   });

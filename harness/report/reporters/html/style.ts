@@ -181,6 +181,8 @@ td.fail { color: var(--harm); }
 .facts li { padding-block: 5px; border-bottom: 1px solid var(--line); overflow-wrap: anywhere; }
 pre { white-space: pre-wrap; overflow-wrap: anywhere; }
 .code { background: var(--raised); padding: 6px 10px; border-radius: 4px; }
+.source { margin-bottom: 16px; color: var(--soft); }
+.source strong { color: var(--ink); }
 .code .soft { font-style: normal; }
 h2 button { align-self: start; }
 button { font: 500 12px/18px var(--sans); color: var(--ink); background: var(--bg); border: 1px solid var(--edge); border-radius: 4px; padding: 0 8px; cursor: pointer; min-height: 20px; white-space: nowrap; }

@@ -1,7 +1,8 @@
 /** One cause of a failure in Markdown. */
-import { adviceLines, routeFailureLines, scriptLines, triggerLines } from "../failures/advice-lines.ts";
+import { adviceLines, factLines, scriptLines } from "../failures/advice-lines.ts";
+import { codeLines } from "../failures/code-lines.ts";
 import { violationLines } from "../failures/failure-text.ts";
-import { type Line, mainCommandOf, requirementText, shownFailure } from "../failures/shown-failure.ts";
+import { mainCommandOf, requirementText, shownFailure } from "../failures/shown-failure.ts";
 import type { ToldCause } from "../failures/told-causes.ts";
 import { cell } from "./markdown-cell.ts";
 
@@ -9,13 +10,7 @@ export function causeMarkdown(cause: ToldCause): readonly string[] {
   const { lead } = cause;
   const shown = shownFailure(cause);
   const [label, command] = mainCommandOf(lead);
-  const facts: readonly Line[] = [
-    ...(shown.route
-      ? routeFailureLines(cause, shown.route)
-      : ([["expected", shown.expected], ["actual", shown.actual], ...triggerLines(cause)] as const)),
-    ...adviceLines(shown),
-    ...scriptLines(lead),
-  ];
+  const facts = [...factLines(cause), ...adviceLines(shown), ...scriptLines(lead)];
   return [
     shown.route
       ? `- \`${lead.id}\``
@@ -23,6 +18,7 @@ export function causeMarkdown(cause: ToldCause): readonly string[] {
     ...facts.map(([name, text]) => `  - ${name}: ${cell(text)}`),
     `  - page: \`report.html#${lead.id}\``,
     "",
+    ...block("text", codeLines(cause.code)),
     ...block("text", violationLines(shown)),
     ...block("sh", [`# ${label}`, command]),
   ];

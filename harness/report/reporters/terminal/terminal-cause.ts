@@ -1,19 +1,22 @@
 /**
- * Formats one failure cause for the terminal: its headline, trigger conditions, trace, repair, and the commands that
- * reproduce it.
+ * Formats one failure for the terminal, like a compiler's error: the harm, the code, the steps that matter, the repair,
+ * and one command.
  */
 import { escaped } from "../../../core/escaped.ts";
 import { lineText } from "../../../core/source-line.ts";
+import { truncated } from "../../../core/truncated.ts";
 import { variableOf } from "../../failures/curl.ts";
 import type { Excerpt } from "../../failures/excerpt.ts";
 import type { Report, ReportedViolation } from "../../report.ts";
 import { counted } from "../counted.ts";
-import { adviceLines, routeFailureLines, scriptLines, triggerLines } from "../failures/advice-lines.ts";
+import { adviceLines, factLines, scriptLines, shortAdviceLines } from "../failures/advice-lines.ts";
+import { codeLines } from "../failures/code-lines.ts";
+import { sourceOf } from "../failures/failure-source.ts";
 import { violationLines } from "../failures/failure-text.ts";
 import { commandLines, type Line, mainCommandOf, requirementText, shownFailure } from "../failures/shown-failure.ts";
 import {
+  headlinePrefix,
   limitText,
-  partPrefix,
   permitText,
   plainHeadline,
   standingText,
@@ -22,71 +25,91 @@ import {
 } from "../failures/told-causes.ts";
 import { headlineOf } from "../html/headline.ts";
 import { type Colors, MARKS, mark } from "./terminal-style.ts";
+import { hanging, LINE_CHARACTERS_MAX } from "./wrapped.ts";
 
 export interface CauseOptions {
   /** Names of each caller's headers. The curl commands need their values. */
   readonly callerHeaders: Readonly<Record<string, readonly string[]>>;
   /** The path of report.html. Absent if the file is not written. */
   readonly page?: string;
-  /** Whether to show all commands of a failure instead of only the main one. */
+  /** Whether to show all details and commands of a failure, as `--verbose` does. */
   readonly hasAllCommands?: boolean;
+  /** The number of columns of the terminal. */
+  readonly width?: number | undefined;
+  /** The command that checks the saved failures of journeys. Absent if the run has saved none. */
+  readonly again?: string | undefined;
   /** Absent when a client is tested. */
   readonly excerpts?: readonly Excerpt[];
 }
 
 export function causeLines(cause: ToldCause, options: CauseOptions, colors: Colors): readonly string[] {
-  const { title, lead, others, scenarios, target } = cause;
+  const { hasAllCommands: isVerbose, width = LINE_CHARACTERS_MAX } = options;
   const shown = shownFailure(cause);
-  const shownLines = violationLines(shown, { mark: colors.red, fault: colors.yellow, dim: colors.dim });
-  const commands = [
-    ...(options.page === undefined ? [] : scriptLines(lead, options.page)),
-    ...(options.hasAllCommands ? commandLines(lead, target) : [mainCommandOf(lead)]),
-  ];
-  if (shown.route)
-    return [
-      `${markOf(cause, colors)} ${colors.bold(partPrefix(cause) + title)}${standingText(cause)}`,
-      ...labelled(routeFailureLines(cause, shown.route)),
-      "",
-      ...shownLines.map((line) => `  ${line}`.trimEnd()),
-      "",
-      ...labelled(shown.advice ? adviceLines(shown) : []),
-      ...(permitText(shown) === "" ? [] : [`    ${permitText(shown)}`]),
-      ...labelled(commands),
-      "",
-    ];
+  const wrapped = (lines: readonly Line[]) => lines.flatMap(([label, text]) => hanging(labelOf(label), text, width));
+  const paint = { mark: colors.red, fault: colors.yellow, dim: colors.dim };
+  const steps = violationLines(shown, paint, isVerbose ? undefined : width - 2);
+  const code = codeLines(cause.code).map((line) => truncated(`    ${line}`, width - 1));
   return [
-    colors.bold(partPrefix(cause) + headline(cause, options)),
-    `${markOf(cause, colors)} ${shown.invariant}  ${title}${standingText(cause)}`,
-    `    ${shown.message}`,
-    ...labelled([["expected", shown.expected], ["actual", shown.actual], ...triggerLines(cause)]),
-    ...(shown.trace === undefined
-      ? [...labelled(shown.key === null ? [] : [["key", shown.key]]), ...shownLines.map((line) => `    ${line}`)]
-      : ["", ...shownLines.map((line) => `  ${line}`.trimEnd()), ""]),
-    ...labelled(adviceLines(shown)),
+    colors.bold(causeHeadline(cause, options, colors)) + numberText(cause),
+    ...(shown.route || headline(cause, options).endsWith(shown.message.slice(1))
+      ? []
+      : hanging("    ", shown.message, width)),
+    ...wrapped([...keyLines(shown), ...factLines(cause)]),
+    ...code.map((line) => (line.startsWith("    >") ? colors.bold(line) : colors.dim(line))),
+    "",
+    ...steps.map((line) => `${shown.trace ? "  " : "    "}${line}`.trimEnd()),
+    "",
+    ...wrapped(isVerbose ? adviceLines(shown) : shortAdviceLines(shown)),
+    // A user copies these lines, so they are not wrapped.
     ...(permitText(shown) === "" ? [] : [`    ${permitText(shown)}`]),
-    ...labelled([
-      ["found in", `${lead.scenario}${requirementText(cause)}`],
-      ["seen in", `${counted(scenarios.length, "scenario")}${alsoText(lead, others)}`],
-      ...commands,
-      ...(options.page === undefined ? [] : [["page", `${options.page}#${lead.id}`] as const]),
-    ]),
+    ...labelled(isVerbose ? referenceLines(cause, options) : [commandOf(cause, options)]),
     "",
   ];
 }
 
+function keyLines({ key, trace }: ReportedViolation): readonly Line[] {
+  return key === null || trace ? [] : [["key", key]];
+}
+
+/** The one command with which the user checks a repair. */
+function commandOf({ lead, target }: ToldCause, { again }: CauseOptions): Line {
+  return again && target && lead.route ? ["check", again] : mainCommandOf(lead);
+}
+
+/** The ids under which the manual and the other commands know the failure, and all its commands. */
+function referenceLines(cause: ToldCause, { page }: CauseOptions): readonly Line[] {
+  const { title, lead, others, scenarios, target } = cause;
+  const commands = [...(page === undefined ? [] : scriptLines(lead, page)), ...commandLines(lead, target)];
+  if (lead.route) return commands;
+  return [
+    ["violates", `${lead.invariant}: ${title}`],
+    ["found in", `${lead.scenario}${requirementText(cause)}`],
+    ["seen in", `${counted(scenarios.length, "scenario")}${alsoText(lead, others)}`],
+    ...commands,
+    ...(page === undefined ? [] : [["page", `${page}#${lead.id}`] as const]),
+  ];
+}
+
 export function labelled(lines: readonly Line[]): string[] {
-  return lines.map(([label, text]) => `    ${label.padEnd(9)} ${text}`);
+  return lines.map(([label, text]) => labelOf(label) + text);
+}
+
+function labelOf(label: string): string {
+  return `    ${label.padEnd(9)} `;
 }
 
 export function causeHeadline(cause: ToldCause, options: CauseOptions, colors: Colors): string {
-  const { id, scenario, route } = cause.lead;
-  const words = route ? cause.title : headline(cause, options);
-  return `${markOf(cause, colors)} ${partPrefix(cause)}${words}${standingText(cause)}${route ? "" : `: ${id} in ${scenario}`}`;
+  const words = cause.lead.route ? cause.title : headline(cause, options);
+  return `${markOf(cause, colors)} ${headlinePrefix(cause)}${words}${standingText(cause)}`;
 }
 
 export function causeLine(cause: ToldCause, options: CauseOptions, colors: Colors): string {
-  const [line] = cause.lead.route?.source ?? [];
-  return causeHeadline(cause, options, colors) + (line ? ` at ${lineText(line)}` : "");
+  const [line] = sourceOf(cause) ?? [];
+  return causeHeadline(cause, options, colors) + (line ? ` at ${lineText(line)}` : "") + numberText(cause);
+}
+
+function numberText({ number }: ToldCause): string {
+  return number === undefined ? "" : `  [${number}]`;
 }
 
 export function limitLines({ limits = [] }: Report, colors: Colors): readonly string[] {

@@ -3,13 +3,15 @@
  * rerun it.
  */
 import type { VNode } from "preact";
+import { lineText } from "../../../../core/source-line.ts";
 import type { Excerpt } from "../../../failures/excerpt.ts";
 import type { Report } from "../../../report.ts";
 import { capitalized } from "../../capitalized.ts";
 import { counted } from "../../counted.ts";
-import { scriptLines, triggerLines } from "../../failures/advice-lines.ts";
+import { otherHarmsOf, scriptLines, triggerLines } from "../../failures/advice-lines.ts";
+import { codeLines } from "../../failures/code-lines.ts";
 import { commandLines, type Line, mainCommandOf, shownFailure } from "../../failures/shown-failure.ts";
-import { partPrefix, standingText, type ToldCause } from "../../failures/told-causes.ts";
+import { headlinePrefix, standingText, type ToldCause } from "../../failures/told-causes.ts";
 import { Counts } from "../counts.tsx";
 import { headlineOf } from "../headline.ts";
 import { Lead } from "../lead.tsx";
@@ -39,6 +41,7 @@ const COMMANDS: Readonly<Record<string, string>> = {
 export function CauseSection({ cause, excerpt, report, isFirst, next }: CauseProps): VNode {
   const { lead } = cause;
   const shown = shownFailure(cause);
+  const harms = otherHarmsOf(cause);
   const Title = isFirst ? "h1" : "h2";
   const Heading = isFirst ? "h2" : "h3";
   return (
@@ -46,15 +49,17 @@ export function CauseSection({ cause, excerpt, report, isFirst, next }: CausePro
       <div class="head">
         <div>
           <Title id={`${lead.id}-says`} class={lead.route && "route"}>
-            {partPrefix(cause) + headlineOf(shown, excerpt)}
+            {headlinePrefix(cause) + headlineOf(shown, excerpt)}
           </Title>
           <Lead violation={shown} excerpt={excerpt} />
+          {harms.length > 0 && <p>{`Also wrong: ${harms.join("; ")}.`}</p>}
         </div>
         <Counts violation={shown} excerpt={excerpt} />
       </div>
       <div class={shown.trace ? "explained" : "explained plain"}>
         {shown.trace && (
           <div>
+            <Code cause={cause} Heading={Heading} />
             <Heading>What happened</Heading>
             <TraceView trace={shown.trace} />
             <Logs trace={shown.trace} />
@@ -68,6 +73,7 @@ export function CauseSection({ cause, excerpt, report, isFirst, next }: CausePro
       </div>
       <p class="rest">
         <span>
+          {cause.number !== undefined && <strong>{`[${cause.number}] `}</strong>}
           {lead.route
             ? `Seen in ${counted(1 + cause.others.length, "trial")}${standingText(cause)}.`
             : `Seen in ${counted(cause.scenarios.length, "scenario")}${standingText(cause)}${cause.scenarios.length > 1 ? ", such as" : ":"} ${lead.scenario}.`}
@@ -82,6 +88,20 @@ export function CauseSection({ cause, excerpt, report, isFirst, next }: CausePro
       <Evidence violation={shown} excerpt={excerpt} />
       <Consequences cause={cause} />
     </section>
+  );
+}
+
+function Code({ cause: { code }, Heading }: { cause: ToldCause; Heading: Heading }): VNode | null {
+  if (code === undefined) return null;
+  return (
+    <>
+      <Heading>{lineText(code)}</Heading>
+      <pre class="code source">
+        {codeLines(code).map((line) =>
+          line.startsWith(">") ? <strong key={line}>{`${line}\n`}</strong> : `${line}\n`,
+        )}
+      </pre>
+    </>
   );
 }
 
@@ -122,11 +142,7 @@ function Commands({ cause: { lead, target }, Heading }: { cause: ToldCause; Head
   return (
     <>
       {shown(main)}
-      {lead.script && "whyNot" in lead.script ? (
-        <p>{`No script: ${lead.script.whyNot}.`}</p>
-      ) : (
-        scriptLines(lead).map(shown)
-      )}
+      {scriptLines(lead).map(shown)}
       {others.length > 0 && (
         <details>
           <summary>Other commands</summary>

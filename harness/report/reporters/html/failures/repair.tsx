@@ -1,8 +1,9 @@
 /** Shows the repair for a cause with its evidence, or says that the history supports no repair. */
 import type { VNode } from "preact";
 import type { ReportedViolation } from "../../../report.ts";
-import { NO_DIAGNOSIS } from "../../failures/advice-lines.ts";
 import { List } from "../lists.tsx";
+
+const NO_DIAGNOSIS = "The history shows what happened, but does not prove which change repairs it.";
 
 interface RepairProps {
   readonly violation: ReportedViolation;

@@ -1,0 +1,30 @@
+/**
+ * Writes the lines of code that the report will show into the history. A stored run then shows the code that ran, even
+ * after its files have changed.
+ */
+import { firstOfEach } from "../../core/grouped.ts";
+import { lineText } from "../../core/source-line.ts";
+import type { Judgement } from "../../model/judging/judgement.ts";
+import type { Stage } from "../../operations/run/stage.ts";
+import { sourceOf } from "../../report/reporters/failures/failure-source.ts";
+import { toldCauses } from "../../report/reporters/failures/told-causes.ts";
+import { rootOf } from "../../service/trace/searched-lines.ts";
+import { excerptAt } from "../../service/trace/source-excerpts.ts";
+import { reportOf } from "../reports/run-report.ts";
+
+export function withRecordedCode(judgement: Judgement, { target, secrets, journal, now }: Stage): Judgement {
+  const { history, result } = judgement;
+  if (result === "pass" || history.run === null || target.file.start === undefined) return judgement;
+  const report = reportOf(judgement);
+  const sources = [
+    // Known failures may split a cause, so each of its trials may lead a finding.
+    ...toldCauses(report).flatMap((cause) => [sourceOf(cause), ...cause.others.map(({ route }) => route?.source)]),
+    ...(report.weakEvidence ?? []).flatMap((one) => one.joins ?? one).map(({ repeat }) => repeat?.source),
+  ];
+  const lines = sources.flatMap((source) => source?.[0] ?? []);
+  const project = { root: rootOf(target), secrets, startedAt: Date.parse(history.run.startedAt) };
+  const code = firstOfEach(lines, lineText).flatMap((line) => excerptAt(line, project) ?? []);
+  if (code.length === 0 || !journal.isWritable) return judgement;
+  journal.record({ type: "code", at: now(), code });
+  return { ...judgement, history: { ...history, code } };
+}

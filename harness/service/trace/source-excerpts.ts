@@ -1,0 +1,55 @@
+/** Reads the lines around a line of the service's code, without their secrets, so that a report can show them. */
+import { readFileSync, realpathSync, statSync } from "node:fs";
+import { resolve, sep } from "node:path";
+import { orElse } from "../../core/or-else.ts";
+import type { SourceExcerpt, SourceLine } from "../../core/source-line.ts";
+import { truncated } from "../../core/truncated.ts";
+import { secretsInMessage } from "../../model/target/message-secrets.ts";
+import { isLongEnough, REDACTED, redacted } from "../../model/target/secrets.ts";
+import { withoutUnsentSecrets } from "../../model/target/unsent-secrets.ts";
+import { isSecretName, SECRET_VARIABLE } from "../../model/text/secret-names.ts";
+
+export interface Project {
+  /** The folder at which the paths of source lines start. */
+  readonly root: string;
+  readonly secrets: readonly string[];
+  /** In milliseconds since 1970. A file that has changed since then may no longer be the code that ran. */
+  readonly startedAt: number;
+}
+
+const LINES_AROUND = 1;
+const FILE_BYTES_MAX = 4 * 1024 ** 2;
+/** A longer line is minified, or holds data. It would tell the reader nothing. */
+const LINE_CHARACTERS_MAX = 1000;
+const SHOWN_CHARACTERS_MAX = 200;
+/** Captures a name, and the text that an assignment, a default, a comparison, or a call gives it. */
+const NAMED_TEXT = /(?<![\w-])([\w-]+)(?=["'\])]*(?:: ?\w+)? *(?:[:=!|?]+>?|,|\(|or) *[a-z]?(["'`])(.+?)\2)/gi;
+/** Matches a long word with digits and letters, which may be a key under any name. */
+const RANDOM_WORD = /(?<![\w+/-])(?=[\w+/-]*\d[a-z]+\d)[\w+/-]{24,}/gi;
+
+/** Undefined if the file is outside the project, has changed during the run, or is minified. */
+export function excerptAt({ file, line }: SourceLine, project: Project): SourceExcerpt | undefined {
+  const first = Math.max(1, line - LINES_AROUND);
+  const lines = orElse(() => linesOf(file, project), []).slice(first - 1, line + LINES_AROUND);
+  if (lines[line - first] === undefined || lines.some(({ length }) => length > LINE_CHARACTERS_MAX)) return undefined;
+  const clean = withoutSecrets(lines, project.secrets);
+  return { file, line, first, lines: clean.map((text) => truncated(text, SHOWN_CHARACTERS_MAX)) };
+}
+
+function linesOf(file: string, { root, startedAt }: Project): readonly string[] {
+  const path = realpathSync(resolve(root, file));
+  const facts = statSync(path);
+  const isInside = path.startsWith(realpathSync(root) + sep);
+  if (!isInside || !facts.isFile() || facts.size > FILE_BYTES_MAX || facts.mtimeMs > startedAt) return [];
+  return readFileSync(path, "utf8").replaceAll("\t", "  ").split(/\r?\n/);
+}
+
+/** Code may hold secrets that the run has never seen, so their names and shapes count too. */
+function withoutSecrets(lines: readonly string[], known: readonly string[]): readonly string[] {
+  const named = [...lines.join(" ").matchAll(NAMED_TEXT)].flatMap(([, name = "", , text = ""]) =>
+    isSecretName(name, false) || SECRET_VARIABLE.test(name.toLowerCase()) ? text : [],
+  );
+  const all = [...known, ...named, ...secretsInMessage({ body: lines.join("\n") })];
+  const secrets = all.filter(isLongEnough).sort((one, other) => other.length - one.length);
+  return lines.map((text) => withoutUnsentSecrets(redacted(text, secrets)).replace(RANDOM_WORD, REDACTED).trimEnd());
+}
