@@ -182,7 +182,7 @@ export const journey = z.strictObject({
     .record(z.string(), z.enum(["refused", "allowed"]))
     .optional()
     .describe(
-      "For each route: whether two users may get the same seat or number, after both have read that it is free. `refused` (default): only one may get it. `allowed`: both may",
+      "For each route: whether two users may get the same seat or number, after both have read that it is free. `refused`: only one may get it. `allowed`: both may. By default, the run asks about unclear cases",
     ),
   checksContract: z
     .boolean()
