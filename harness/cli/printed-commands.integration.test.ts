@@ -25,18 +25,19 @@ const STEPS = [
 test.each([
   ["run", ["--quick", "--no-minimise"], "report.md"],
   ["load", ["--rate", "5", "--duration", "1s", "--mix", "retries=90", "--lateness", "60s"], "load.md"],
-  ["bench", ["--rate", "10", "--duration", "1s", "--lateness", "60s"], "bench.md"],
+  ["bench", ["--rate", "20", "--duration", "2s", "--lateness", "60s"], "bench.md"],
 ])("the commands of a failed %s %j are valid, and name files that exist", async (command, flags, page) => {
   const directory = await temporaryFiles({
     [`${ODD_NAME}.yaml`]: JSON.stringify(TARGET),
     "steps.yaml": JSON.stringify({ steps: STEPS }),
     "server.js": SERVER,
   });
-  const ran = await idemproof([command, `${ODD_NAME}.yaml`, "--report-dir", ODD_NAME, ...flags], { directory });
+  const given = [command, `${ODD_NAME}.yaml`, "--report-dir", ODD_NAME, ...flags];
+  const ran = await idemproof(given, { directory, env: { IDEMPROOF_VERBOSE: "0" } });
   expect(ran.code, ran.stdout + ran.stderr).toBe(1);
   const markdown = await readFile(join(directory, ODD_NAME, page), "utf8");
   const words = await expectValidCommands([ran.stdout, ran.stderr, markdown].join("\n"));
-  const paths = words.filter((word) => /Ann|shop/.test(word));
+  const paths = words.filter((word) => /Ann|\$shop/.test(word));
   expect(paths).not.toEqual([]);
   expect(paths.filter((path) => !existsSync(resolve(directory, path)))).toEqual([]);
 });
