@@ -132,7 +132,7 @@ function started(options: InitOptions, partial: PartialFile | null, service: Ser
         "start/sandbox": openingNote(options, own["sandbox"]) ?? PARTLY_OPEN,
       }),
       ...Object.fromEntries(ofLimit.map((name) => [`start/files/${name}`, RAISES_LIMIT])),
-      ...("DATABASE_URL" in given && { "start/env/DATABASE_URL": "given" }),
+      ...("DATABASE_URL" in given && { "start/env/DATABASE_URL": "from your file or --env" }),
       ...(isPostgresAssumed && { "start/env/DATABASE_URL": ASSUMED_POSTGRES }),
       ...Object.fromEntries(variables.flatMap(({ name, why }) => (why ? [[`start/env/${name}`, why]] : []))),
       ...Object.fromEntries(invented.map((name) => [`dependencies/${name}`, "a guess: write its real responses"])),

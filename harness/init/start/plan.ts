@@ -12,8 +12,8 @@ import type { Given } from "../proposal/proposal.ts";
 import { textsIn } from "./project.ts";
 import type { Service } from "./service.ts";
 
-/** Matches a value that has only placeholders, such as `${redis}`, and so holds no secret. */
-const ONLY_PLACEHOLDERS = /^(\$\{[\w.-]+(:\w+)?\})+$/;
+/** Matches a value or a URL that has only placeholders, such as `${redis}`, and so holds no secret. */
+const ONLY_PLACEHOLDERS = /^([a-z][a-z\d+]*:\/\/)?(\$\{[\w.-]+(:\w+)?\}[:@/]?)+$/;
 /** A PEM key, also in Base64, would fill the screen. */
 const PEM = /^(-----BEGIN|LS0tLS1CRUdJT)/;
 
@@ -32,7 +32,7 @@ export function planText(
   const env = Object.entries(mapIn(given.place, ["start", "env"])).map(([name, value]) => [
     name,
     own.includes(name) && !ONLY_PLACEHOLDERS.test(String(value))
-      ? "(your value)"
+      ? "(not shown)"
       : PEM.test(String(value))
         ? "(a key for tests)"
         : value,

@@ -234,7 +234,7 @@ function limitsOf({ changes, reader, roles, plays, journeys, stage }: ReadyJourn
         ...notCounted(false),
         ...list(notTwice, uneven.get(true)),
         ...list(
-          "no duplicates, because a repeat may run again",
+          "these routes may run again, so they got no duplicates",
           without(
             ({ isOnce }) => isOnce,
             steps.filter((one) => one.places.length > 0),
