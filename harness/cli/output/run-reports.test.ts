@@ -37,7 +37,7 @@ test("a pass shows each route and its report, and --verbose has the lists and th
 });
 
 test("a failure starts with the headline of report.html, and passes in every format once it is known", async () => {
-  const [headline] = (await check("fail")).stdout.split("\n");
+  const [, headline] = /^✗ (.*?)(?: {2}\[1\])?\n/.exec((await check("fail")).stdout) ?? [];
   expect(await written("report.html")).toContain(`>${headline}</h1>`);
   const short = (await command("known", "out/report.json")).stdout;
   expect(short.split("\n").length).toBeLessThan(20);
