@@ -45,12 +45,15 @@ export function factsOfFailure(group: RouteGroup, trial: RouteTrial, assessment:
   const [stranded] = differences.flatMap(
     ({ difference: one }) => (one.side === "extra" && strandedStatusAt(group, trial, one)) || [],
   );
+  // Only the message has these. A finding shows them among its harms and its steps.
+  const recorded = [
+    ...(also.length > 0 ? [`Also wrong: ${also.join(", ")}`] : []),
+    `Responses: ${[...responses, ...(repeat ? [repeat] : [])].map(statusInWords).join(", ")}${last ? ` (${last})` : ""}`,
+  ];
   const details = [
     stranded && `A row stays in which ${stranded.what} is ${stranded.found}`,
-    also.length > 0 && `Also wrong: ${also.join(", ")}`,
     brokenRules && !response?.ownerRules && `Also, ${brokenRulesText(brokenRules)}`,
     kept.length > 0 && `The failed try has left a write in ${[...new Set(kept)].join(", ")}`,
-    `Responses: ${[...responses, ...(repeat ? [repeat] : [])].map(statusInWords).join(", ")}${last ? ` (${last})` : ""}`,
     frequency && `It does not happen each time: ${frequency.failed} of ${frequency.tries} plays showed it`,
     withoutHolding && withoutDelayText(withoutHolding),
     // Mention this only for retries.
@@ -58,7 +61,7 @@ export function factsOfFailure(group: RouteGroup, trial: RouteTrial, assessment:
     needsTwoReplicas && trial.kind === "repeat" && "A repeat to the same replica was right",
   ].flatMap((text) => text || []);
   const got = [response?.actual, state && `${state.what} is ${state.found}`].filter(Boolean).join(": ");
-  return { wrong: worst ? [worst, ...others] : [], kept, response, state, got, details };
+  return { wrong: worst ? [worst, ...others] : [], kept, response, state, got, recorded, details };
 }
 
 function statusInWords({ status, sentStatus }: ReadResponse): string {
@@ -76,17 +79,18 @@ function alsoWrong(differences: readonly StateDifference[], assessment: Assessme
 
 function withoutDelayText({ failed, tries }: { readonly failed: number; readonly tries: number }): string {
   return failed === 0
-    ? `It needs a forced delay: ${tries} plain races did not show it`
-    : `It needs no forced delay: ${failed} of ${tries} plain races showed it`;
+    ? `It is rare: it did not happen in ${tries} tries without a forced pause`
+    : `It also happened in ${failed} of ${tries} tries without a forced pause`;
 }
 
 export function routeProof(group: RouteGroup, trial: RouteTrial, assessment: Assessment, harm: Harm): Proof {
-  const { wrong, response, state, got, details } = factsOfFailure(group, trial, assessment);
+  const { wrong, response, state, got, recorded, details } = factsOfFailure(group, trial, assessment);
   const [worst] = wrong;
   const sentences = [
     `after ${wordsOf(trial, assessment)}, ${got}`,
     state && `After ${assessment.clean.words} it is ${state.expected}`,
     ...regressionIn(group, trial),
+    ...recorded,
     ...details,
   ];
   const kind = harm === "twice" ? "extra-effect" : worst?.side === "other" ? "wrong-final-state" : "missing-effect";

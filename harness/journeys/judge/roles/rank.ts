@@ -2,6 +2,7 @@
 
 import { byRanks } from "../../../core/by-ranks.ts";
 import { DAMAGES, type Damage } from "../../../model/run/damage.ts";
+import { isMail } from "../../../model/run/plain-places.ts";
 import type { RouteGroup } from "../../../model/run/route-group.ts";
 import type { StateDifference } from "../../../model/run/state-changes.ts";
 import { isNamedAsQuantity, isState } from "../../../model/run/usual-names.ts";
@@ -25,12 +26,12 @@ export function byHarm(
 
 export function damageOf(group: RouteGroup, difference: StateDifference): Damage {
   const { change, side } = difference;
-  if (change.kind === "call")
-    return amountOfCall(group, change) && !isNotification(change) ? "wrong-amount" : "wrong-call";
+  if (change.kind === "call" && isNotification(change)) return "wrong-message";
+  if (change.kind === "call") return amountOfCall(group, change) ? "wrong-amount" : "wrong-call";
   if (side === "other") return damageOfCell(group, difference);
   if (isCopyOfWork(change.place)) return "other";
   if (change.kind === "delete") return side === "extra" ? "undone-state" : "other";
-  return amountIn(group, difference) === undefined ? "other" : "row-with-amount";
+  return amountIn(group, difference) === undefined ? "wrong-row" : "row-with-amount";
 }
 
 /**
@@ -69,7 +70,7 @@ function ranksOf(group: RouteGroup, difference: StateDifference, contested: read
   const damage = damageOf(group, difference);
   const mayOnlyReport = change.kind === "call" && damage === "wrong-amount" && !MOVES_MONEY.test(change.place);
   const size = difference.side === "other" ? Math.abs(Number(difference.actual) - Number(difference.expected)) : 0;
-  const isTextOfCall = damage === "wrong-call" && hasLongText(difference);
+  const isTextOfCall = change.kind === "call" && damage !== "wrong-amount" && hasLongText(difference);
   return [
     // Rank a wrong text in an outgoing call, such as a mail, last. It usually only follows from wrong database rows.
     Number(isTextOfCall),
@@ -89,7 +90,7 @@ function ranksOf(group: RouteGroup, difference: StateDifference, contested: read
 }
 
 function isNotification({ place, cells }: StateDifference["change"]): boolean {
-  return NOTIFIES.test(place) || "body/event" in cells;
+  return isMail(place) || NOTIFIES.test(place) || "body/event" in cells;
 }
 
 /** Whether the table's name suggests a by-product of the real work, such as a log or an outbox. */
