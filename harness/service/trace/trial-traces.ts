@@ -19,6 +19,7 @@ import { hasFound, namedSteps, STEPS_MAX, type TracedScenario } from "./kept-ste
 import { listen, storesOf } from "./listen.ts";
 import { PlayLines } from "./play-lines.ts";
 import { withHandler, withSearchedLines } from "./searched-lines.ts";
+import { withSoughtRow } from "./sought-rows.ts";
 import { sqliteSteps } from "./sqlite-steps.ts";
 import { withTimedLines } from "./timed-lines.ts";
 
@@ -87,7 +88,7 @@ export class TrialTraces implements Disposable {
       const [given, play] = [state.trialPlans.get(trial.reference), this.#plays.get(trial.reference)];
       if (!trial.end.isSecondPlay || given === undefined) return trial;
       const text = JSON.stringify(given, (field, value) => (field === "name" ? redacted(value, secrets) : value));
-      const trace = play && this.#traceOf(play, trial.end.heldUntil);
+      const trace = play && this.#traceOf(play, trial.end);
       const { unseen } = trace ?? storesOf(this.#service);
       const hasOneDatabase = usedDatabases(running).length + Number(this.#hasSqlite) === 1 && !unseen;
       return {
@@ -141,7 +142,7 @@ export class TrialTraces implements Disposable {
     this.#played.add(plan.words);
   }
 
-  #traceOf({ heard, scenario, flights }: HeardPlay, heldUntil = 0): Trace {
+  #traceOf({ heard, scenario, flights }: HeardPlay, { heldUntil = 0, changes }: ConfirmedTrial["end"]): Trace {
     const isInFlight = ({ at, replica, worker }: TracedStep): boolean =>
       worker === undefined &&
       [...flights.values()].some(
@@ -151,7 +152,7 @@ export class TrialTraces implements Disposable {
     const sent = PlayLines.of(this.#service)?.sentIn(scenario.id) ?? [];
     const ofSqlite = this.#hasSqlite ? sqliteSteps(sent, heard.all) : [];
     const whole = new HeardSteps();
-    for (const one of [...withTimedLines(heard.all, sent), ...ofSqlite]) whole.add(one);
+    for (const one of [...withTimedLines(heard.all, sent), ...ofSqlite]) whole.add(withSoughtRow(one, changes));
     const all = namedSteps(whole, [scenario]).filter((step) => !MIGRATION.test(textOf(step)));
     const counts = new Map<string, number>();
     const isTelling = (unit: readonly [TracedStep, ...TracedStep[]]): boolean => {
