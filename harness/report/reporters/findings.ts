@@ -4,6 +4,7 @@ import { triggerText } from "../failures/trigger.ts";
 import type { Report, ReportedViolation } from "../report.ts";
 import { scriptNameOf } from "../reported-script.ts";
 import type { ReportedFinding } from "../run-summary-schema.ts";
+import { otherHarmsOf } from "./failures/advice-lines.ts";
 import { sourceOf } from "./failures/failure-source.ts";
 import { defectsText, fixedGroupsOf } from "./failures/known-text.ts";
 import { shownFailure } from "./failures/shown-failure.ts";
@@ -40,6 +41,7 @@ export function findingOf(cause: ToldCause): ReportedFinding {
   const routes = all.flatMap((one) => [one.operation ?? [], one.route?.partners ?? []].flat());
   const statements = distinct(all.flatMap((one) => one.route?.atFault ?? []));
   const source = sourceOf(cause);
+  const harms = otherHarmsOf(cause).map((text) => `Also wrong: ${text}`);
   return {
     id,
     state: isKnown ? "known" : "new",
@@ -52,7 +54,7 @@ export function findingOf(cause: ToldCause): ReportedFinding {
       (trigger ? triggerText(trigger, action?.kind, lead.otherRequests) : lead.scenario),
     actual: route?.got ?? shown.actual,
     expected: route?.expected ?? shown.expected,
-    details: [...(route?.details ?? [shown.message]), permitText(shown)].filter(Boolean),
+    details: [...(route?.details ?? [shown.message]), ...harms, permitText(shown)].filter(Boolean),
     code: source && [...source],
     statements,
     repair: repairOf(shown),
