@@ -4,6 +4,7 @@ import { FAULT, row, set } from "../../dev/testing/trial-sketch.ts";
 import type { StateChange } from "../../model/run/state-changes.ts";
 import { comparedWith, knownFileOf } from "../../report/known.ts";
 import { toldCauses } from "../../report/reporters/failures/told-causes.ts";
+import { findingsOf } from "../../report/reporters/findings.ts";
 import { htmlReport } from "../../report/reporters/html/report-page.tsx";
 import { markdownReport } from "../../report/reporters/markdown/markdown.ts";
 import { routeRows } from "../../report/reporters/route-rows.ts";
@@ -45,10 +46,17 @@ const titlesOf = (...routes: RouteSketch[]) => toldCauses(reportOfRoutes(routes)
 
 test("every view has the worst failure first, whatever was found first", () => {
   const report = reportOfRoutes([NOTE, TAG, CHARGE, MAIL, UNDONE, BALANCE]);
-  const order = /topups: .*events: .*invites: .*pay: .*tags: .*notes: /s;
-  expect(report.causes?.map(({ violation }) => violation.at(-1)).join("")).toBe("654321");
+  const order = /topups: .*events: .*pay: .*tags: .*notes: .*invites: /s;
+  expect(report.causes?.map(({ violation }) => violation.at(-1)).join("")).toBe("653214");
   for (const view of [briefReport(report, PLAIN), markdownReport(report), htmlReport(report, [])])
     expect(view).toMatch(order);
+});
+
+test("a second booking leads, and its mail is one more harm", () => {
+  const changes = twice(call("POST /mails at mail"), row("bookings"));
+  const [finding] = findingsOf(reportOfRoutes([{ route: "POST /bookings", ...RACE, changes }]));
+  expect(finding?.headline).toContain("2 new rows in bookings");
+  expect(finding?.details).toEqual(["Also wrong: 2 calls to POST /mails at mail, not 1"]);
 });
 
 test("the worst failure of a route is on its line", () => {
@@ -58,7 +66,7 @@ test("the worst failure of a route is on its line", () => {
 
 test.each([
   [BALANCE, "the user asked once, and wallets.balance changed twice in a race with its duplicate (60, not 30)"],
-  [UNDONE, 'an accepted change of gifts.status was undone after a repeat ("flagged", not "paid")'],
+  [UNDONE, 'a change of gifts.status was undone after a repeat ("flagged", not "paid")'],
   [CHARGE, "the user was charged twice after a lost reply (2 calls to POST /charges at bank, not 1, amount 70)"],
   [
     { route: "POST /gift-cards", changes: twice(row("outbox"), row("audit_log"), row("gift_cards", { amount: "50" })) },
@@ -117,7 +125,7 @@ const lostUpdates = (length: number) =>
 test("only the worst failure has its trace, and each other one has its headline, its code, and its repair", () => {
   const brief = briefReport(reportOfRoutes(lostUpdates(3)), PLAIN);
   expect(brief.match(/reads without a lock/g)).toHaveLength(1);
-  expect(brief).toMatch(/\n\n(✗ POST .r[12]: .*\n +code +app.js:[23]\n +repair .*guard-the-write.\n){2}\nidemproof /);
+  expect(brief).toMatch(/\n\n(✗ POST .r[12]: .*\n +code +app.js:[23]\n +repair .*stale\n){2}\nidemproof /);
 });
 
 test("a run with 60 failures and a long trace has at most 100 lines, and keeps the harm and the question", () => {
