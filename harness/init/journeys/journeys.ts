@@ -14,7 +14,7 @@ import { withAnsweredCalls } from "../operations/unanswered.ts";
 import { journeyTarget } from "../proposal/draft.ts";
 import type { Given } from "../proposal/proposal.ts";
 import { readyRequest } from "../proposal/ready.ts";
-import { journeysText } from "../proposal/target-text.ts";
+import { isDraft, journeysText } from "../proposal/target-text.ts";
 import { LimitedTest } from "../recovery/rate-limit.ts";
 import type { Session } from "../session.ts";
 import { hasTables, lookedDatabase } from "../start/database.ts";
@@ -55,7 +55,7 @@ export async function initJourneys(
     tookMs += proof.tookMs ?? 0;
     notes.push(...proof.notes);
   }
-  const jobs = output.ownText ? "" : jobProposals(session.files, proof.given);
+  const jobs = output.ownText && !isDraft(output.ownText) ? "" : jobProposals(session.files, proof.given);
   if (jobs) notes.push(`found commands that may be timed jobs. To test one, uncomment it at the end of ${output.path}`);
   const textOf = (given: Given) => journeysText(given, known, { on: proof.on, untested }, output.ownText) + jobs;
   const text = textOf(withSnapshotNames(proof.given));
