@@ -52,7 +52,7 @@ import { type RepeatOptions, Repeats } from "./repeats.ts";
 import type { StartedService } from "./started-service.ts";
 import { withTriedScripts } from "./try-scripts.ts";
 
-export interface RunOptions extends FitOptions, Pick<RepeatOptions, "knowsFailures"> {
+export interface RunOptions extends FitOptions, Pick<RepeatOptions, "knowsFailures" | "needsNoVerdict"> {
   readonly version: string;
   /** The command line that repeats the run. */
   readonly command: string;

@@ -17,6 +17,8 @@ export interface RepeatOptions {
   readonly progress: Progress;
   /** The run has known failures. After a failure, the other scenarios may then still decide the exit code. */
   readonly knowsFailures?: boolean;
+  /** The caller wants only what the run has seen, so an open verdict is no reason to repeat a scenario. */
+  readonly needsNoVerdict?: boolean;
 }
 
 /** The approximate maximum duration of the final read of the service's effects. */
@@ -60,7 +62,8 @@ export class Repeats {
   }
 
   #isOpen({ result, history }: Judgement): boolean {
-    const { size } = this.#options;
+    const { size, needsNoVerdict } = this.#options;
+    if (needsNoVerdict) return false;
     // Never repeats scenarios for `explore` (`isWhole`), because it has already used its whole time budget.
     if (result === "pass" || history.ending !== "done" || size.interleavings?.isWhole) return false;
     return !history.scenarios.some(({ scenario }) => scenario.skipKind === "bail");

@@ -29,6 +29,8 @@ test("a test becomes a journey without guessed switches, and a second init chang
   const init = async () => {
     const { code, stderr } = await idemproof([...INIT, "--record-command", "node client.mjs"], { directory });
     expect(code, stderr).toBe(0);
+    // The snapshot needs no trial, so the lack of one must not make init play the journey again.
+    expect(stderr).not.toContain("repeating journey");
     return readFile(path, "utf8");
   };
   const text = await init();

@@ -60,7 +60,7 @@ export async function initSnapshots(text: string, given: Given, options: InitOpt
     const target = parseTarget(file, given.directory ?? ".", notATarget, "journeys");
     const choices = { database: databaseOf(options, true), allowHost: options.allowHost ?? [] };
     const listing = { ...target, routesInCode: await routeSearchOf(target) };
-    const judgement = await judged(listing, choices, signal, scenarios, ONLY_PROGRESS);
+    const judgement = await judged(listing, choices, signal, scenarios, { watch: ONLY_PROGRESS, needsNoVerdict: true });
     const groups = routeGroupsOf(judgement);
     interrupted.throwIfAborted();
     const hasAllRepeats = groups.length > 0 && groups.every(({ facts }) => facts.repeat || !facts.isUnfinished);

@@ -7,9 +7,8 @@ import { setMaxListeners } from "node:events";
 import { mkdtemp } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { run } from "../../api/run/engine.ts";
+import { type RunOptions, run } from "../../api/run/engine.ts";
 import { type EngineChoices, engineOptionsOf } from "../../api/run/engine-options.ts";
-import type { RunWatch } from "../../api/run/journey-engine.ts";
 import { CONCURRENCY, sizeOf } from "../../api/run/run-size.ts";
 import { loadScenarios } from "../../api/scenarios.ts";
 import { interruption } from "../../api/terminal/interruption.ts";
@@ -96,7 +95,7 @@ export async function judged(
   choices: EngineChoices,
   signal: AbortSignal,
   scenarios: readonly Scenario[],
-  watch?: RunWatch,
+  more: Pick<RunOptions, "watch" | "needsNoVerdict"> = {},
 ): Promise<Judgement> {
   const progress = progressOn(process.stderr);
   const directory = await mkdtemp(join(tmpdir(), "idemproof-init-"));
@@ -110,7 +109,7 @@ export async function judged(
       { ...choices, skipAddressCheck: true, timeoutMs: TIMEOUT_MS.most },
       setting,
     );
-    return await run(target, scenarios, { ...options, isPlain: true, ...(watch && { watch }) });
+    return await run(target, scenarios, { ...options, isPlain: true, ...more });
   } finally {
     progress.end();
   }
