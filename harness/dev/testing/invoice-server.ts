@@ -9,6 +9,8 @@ type Route = (sql: Sql, input: { id: string; user: string; amount: number; code:
 const has = (defect: string): boolean => (process.env["DEFECTS"] ?? "").split(",").includes(defect);
 const [OPEN, PAID, VOID] = has("harmless") ? [7, 3, 9] : [1, 2, 4];
 const PRICE = has("harmless") ? 9600 : 2400;
+/** A long loan has its limit in the code, so that only its repeats can show that limit. */
+const LOAN_LIMIT = has("endless") ? 99 * PRICE : has("long") ? PRICE : "worth";
 
 const pool = new pg.Pool({ connectionString: process.env["DATABASE_URL"] });
 pool.on("error", () => undefined).on("connect", (client) => client.on("error", () => undefined));
@@ -58,7 +60,7 @@ const ROUTES: Readonly<Record<string, Route>> = {
   },
   "/loans/:id/repay": (sql, { id }) =>
     sql(
-      `update loans set repaid = repaid + rate where id = $1 and repaid ${has("last") ? "<=" : "<"} worth${has("endless") ? " * 99" : ""} returning id`,
+      `update loans set repaid = repaid + rate where id = $1 and repaid ${has("last") ? "<=" : "<"} ${LOAN_LIMIT} returning id`,
       id,
     ),
   "/items/:id/buy": (sql, { id, amount }) =>
