@@ -21,8 +21,6 @@ export interface Repair {
    * The advice puts the key and the effect into one transaction. If they are in different stores, the report adds that.
    */
   readonly needsKeyBesideEffect?: true;
-  /** The facts that `evidence` looks for, in words. */
-  readonly requires: string;
   /** The conditions that a minimised failure must meet to get this repair. Default: none. */
   readonly recipe?: RecipeNeeds;
   /** A check from preconditions.ts. If the facts come from the scenario, it must also hold in the minimised trial. */

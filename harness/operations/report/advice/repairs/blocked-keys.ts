@@ -25,7 +25,6 @@ export const expireClaims: Repair = {
   code: "update idempotency_keys set token = … where key = $1 and leased_until < now()",
   text: "A request that died cannot free its key. Set the expiry in the same command as the claim, and measure it by the clock of the store.",
   statement: "first-write",
-  requires: "a fault interrupted the first request, and a retry was still told to wait after the lease",
   recipe: { with: ["fault"] },
   explains: [keepThePromise],
   evidence(incident) {
@@ -56,7 +55,6 @@ export const shortenClaims: Repair = {
   title: "give a claim a short lease, apart from the retention of the response",
   code: "claim: expires in 30 s, renewed while the request runs; response: expires in 24 h",
   text: "A request that died or failed may not free its key. Let a retry take the claim over when its lease has ended, and make sure that the retry does not repeat an effect that is already there.",
-  requires: "retries were told to wait, and the claim of their key ends only after clients have given up, or never",
   explains: [expireClaims],
   evidence(incident) {
     const { first, last, history, violation } = incident;
@@ -78,7 +76,6 @@ export const resumeAfterErrors: Repair = {
   title: "let a retry finish what a failed request left behind",
   code: "found the key without a response: continue the work, or start it again",
   text: "The service works for new keys. So each retry fails because of something that the first request left: a stored error, an unfinished record, or a row that it inserts again.",
-  requires: "every retry of one key got a server error, while new keys were served",
   evidence({ first, last, violation }) {
     if (violation.kind !== "endless-errors") return null;
     const fact = `${name(last)} still failed ${apart(first, last)} after the first request, while new keys were served.`;
@@ -91,7 +88,6 @@ export const endClaimOnError: Repair = {
   title: "end the claim when a request is refused or fails",
   code: "finally: complete the key, or free it if nothing was done",
   text: "A request that has responded is no longer in flight. Its retry must get the stored response, or run.",
-  requires: "a request was refused or failed before its effect, and a later retry was told that it is in flight",
   evidence(incident) {
     const { first, last, faults, history, attempts } = incident;
     const hasEnded = isInvalid(first)
@@ -110,7 +106,6 @@ export const retryAfterThrottling: Repair = {
   title: "let a throttled request run when the limit is over",
   code: "429: free the key, or refuse before you claim it",
   text: "The request never executed, so its retry is a first request.",
-  requires: "a key still got 429 after its client had waited as told, while new keys were served",
   evidence(incident) {
     const { first, last, violation } = incident;
     if (statusOf(last) !== 429 || violation.harm !== "fails-for-good") return null;
@@ -128,7 +123,6 @@ export const doNotReplayFailures: Repair = {
   title: "do not replay a server error that left no effect",
   code: "failed before any effect: free the key",
   text: "A stored 5xx makes every retry fail, although the request is valid.",
-  requires: "there is no effect, and a retry got the first 5xx again, marked as a replay or read from the key’s record",
   recipe: { with: ["fault"] },
   evidence(incident) {
     const { first, last, effects, history, calls } = incident;

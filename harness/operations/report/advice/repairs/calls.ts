@@ -14,7 +14,6 @@ export const keyPerOperation: Repair = {
   title: "give each operation a provider key of its own",
   code: "idempotencyKey: sha256(caller, endpoint, client’s key)   // not the payment’s id alone",
   text: "The provider treats a second call with a used key as a retry: it replays the first result, or refuses the call. Derive the key from everything that tells two operations apart.",
-  requires: "two operations called a dependency with one provider key, and the second call was replayed or refused",
   evidence(incident) {
     const call = found(incident, "shared-key")?.calls.find(({ sharedWith }) => sharedWith !== undefined);
     if (call === undefined) return null;
@@ -35,8 +34,6 @@ export const noCallOnReplay: Repair = {
   title: "make the call only in the request that executes the operation",
   code: "if (claimed) await sendMail(…);   // not for a replay, and not before the claim",
   text: "A dependency without keys executes every call. Claim the key first. A duplicate that loses the claim, waits for it, or replays must make no call. Or write the call to an outbox in the transaction of the effect.",
-  requires:
-    "a dependency without keys was called again for a retry or a concurrent duplicate, and the database has no second effect",
   recipe: { without: ["fault"] },
   evidence: (incident) => calledOnReplay(incident) ?? calledTogether(incident),
 };
@@ -46,7 +43,6 @@ export const recordEachCall: Repair = {
   title: "record each call that has succeeded, and skip it in the next try",
   code: "for (const to of recipients) if (!sent.has(to)) { await sendMail(to); await markSent(to); }",
   text: "A retry runs the whole job or handler again, and a dependency without keys executes every call. Store each finished call, or give each call a job of its own.",
-  requires: "after one call of an operation had failed, it repeated other calls to a dependency without keys",
   evidence(incident) {
     const finding = withoutKeys(incident);
     if (finding?.cut === undefined || finding.followsFault) return null;

@@ -11,8 +11,6 @@ export const handleDuplicateCollision: Repair = {
   title: "give the duplicate that loses a race the first response, or tell it to wait",
   code: "the request that loses the race gets 409, or the first response",
   text: "Look for the error in the service’s log. Check how the losing request handles a unique violation or a lock conflict.",
-  requires:
-    "without a fault, a request met a unique violation and failed while its duplicate succeeded; or only requests with a concurrent duplicate got a 500, and one of the duplicates got a final response",
   recipe: { without: ["fault"], fineWithout: "overlap" },
   evidence(incident) {
     if (hasFailure(incident)) return null;
@@ -29,8 +27,6 @@ export const claimBeforeWriting: Repair = {
   title: "claim the key before any other write commits",
   code: "insert into idempotency_keys … on conflict do nothing",
   text: "Insert the key first, in one transaction with the other writes. Only the request that inserted it does the work. The other one sends the stored response, or 409. If you only catch the error, the write of the losing request stays.",
-  requires:
-    "without a fault, a request committed a write, then met a unique violation and failed while its duplicate succeeded",
   recipe: { without: ["fault"], fineWithout: "overlap" },
   evidence(incident) {
     const met = hasFailure(incident) ? null : metUniqueViolation(incident);

@@ -8,7 +8,6 @@ export const surviveDisconnect: Repair = {
   title: "keep the key when its client disconnects",
   code: "on disconnect: keep the claim, and store the result of the work",
   text: "A closed connection does not undo the work. The retry must wait for that work, and get its result.",
-  requires: "only the client’s connection failed, and the effect or the provider call was repeated",
   recipe: { with: ["fault"] },
   evidence(incident) {
     const { first, calls, faults, effects, attempts } = incident;

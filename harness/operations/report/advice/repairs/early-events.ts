@@ -7,7 +7,6 @@ export const expectEarlyEvents: Repair = {
   title: "let the request and the webhook do the work once, whichever comes first",
   code: "insert into refunds (stripe_id, status) values ($1, $2)\non conflict (stripe_id) do nothing -- in the webhook: do update set status = $2",
   text: "Stripe can send an event before its API call returns, or before you commit. If both paths insert a row, make Stripe's id unique. If both finish one row, change its state with a conditional update, and go on only if that changed it. Refuse an event for an unknown object, so that it comes again.",
-  requires: "an event that came during its request left a wrong state, and the same event after the response did not",
   evidence({ history, last, witnesses }) {
     const entries = relatedEntriesOf(history);
     const entry = entries.find(({ trial }) => trial.reference === last.attempt.reference);

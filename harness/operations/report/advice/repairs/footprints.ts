@@ -15,8 +15,6 @@ export const commitWritesTogether: Repair = {
   title: "commit all writes of the operation in one transaction",
   code: "begin; complete the key; insert the effect; write every other table; commit",
   text: "The retry got a success, and did not make the missing write. Commit the key and all writes together, so that a failure leaves nothing. Report success only for a key whose work is complete.",
-  requires:
-    "a request got a 5xx or no response, its retry got a success, and one of its writes is missing from the database that has the others",
   needsKeyBesideEffect: true,
   recipe: { with: ["fault"] },
   precondition: fitsOneTransaction,

@@ -28,7 +28,6 @@ export const stripInternalHeaders: Repair = {
   title: "remove internal headers from the requests of clients",
   code: "delete each header of contract.internalHeaders at the edge",
   text: "A client must not be able to switch the key check off.",
-  requires: "a retry with an internal header executed again, although other retries are replayed",
   recipe: { with: ["other-request"], without: ["fault", "overlap"] },
   evidence(incident) {
     const pair = faultFreeRepeat(incident);
@@ -45,7 +44,6 @@ export const scopeByAccount: Repair = {
   code: "find the record by (account, endpoint, key)",
   text: "A client may renew its token between two attempts. Look the key up with the account that the token proves.",
   statement: "first-use",
-  requires: "a retry with another credential executed again, although retries with the same one are replayed",
   recipe: { with: ["other-request"], without: ["fault", "overlap"] },
   evidence(incident) {
     const pair = faultFreeRepeat(incident);
@@ -60,7 +58,6 @@ export const keysSurviveDeployment: Repair = {
   code: "select … from idempotency_keys where key = $1",
   text: "Clients retry across a deployment. Both versions must look a key up in the same place and under the same name.",
   statement: "first-use",
-  requires: "a retry executed again after another version was deployed",
   recipe: { with: ["fault"] },
   explains: [comparePayloads],
   evidence: (incident) => afterFault(incident, ({ fault }) => fault === "redeploy"),
@@ -72,7 +69,6 @@ export const durableKeys: Repair = {
   code: "a unique key in a logged table of the database that holds the effects",
   text: "Memory, a cache, an unlogged table, or an asynchronous replica can lose a key while its effect stays. A key that is missing there must not start the work again.",
   statement: "first-use",
-  requires: "a retry of a success executed again after an eviction, a failover, or a restart",
   recipe: { with: ["fault"] },
   explains: [keysSurviveDeployment],
   evidence(incident) {
@@ -90,7 +86,6 @@ export const keepKeysLonger: Repair = {
   code: "one record for each key; delete it only where expires_at < now()",
   text: "Remove or overwrite a key only when its retention ends, not when its job ends or when newer keys arrive.",
   statement: "first-write",
-  requires: "without a fault, an early retry was replayed, and a later identical one executed again",
   recipe: { without: ["fault", "other-request"] },
   evidence(incident) {
     const gap = (["other-key", "wait"] as const).find((one) => isFineWithout(incident.recipe, one));
@@ -146,8 +141,6 @@ export const shareKeys: Repair = {
   code: "insert into idempotency_keys … on conflict do nothing",
   text: "A retry can reach any replica or region. One store must decide about a key for all of them.",
   statement: "first-use",
-  requires:
-    "a later request went to another replica, sequential retries made exactly one effect for each replica, and no retry to another replica was replayed",
   recipe: { without: ["fault", "overlap", "other-key"], fineWithout: "second-replica" },
   explains: SYMPTOMS,
   evidence(incident) {
@@ -170,8 +163,6 @@ export const recogniseRetries: Repair = {
   code: "insert into idempotency_keys … on conflict do nothing",
   text: "Check that the service reads the key where the client sends it, and that nothing in its lookup changes between attempts. For a completed key, send the first response and skip the work.",
   statement: "first-use",
-  requires:
-    "every sequential retry made another effect, also on the same replica, and no retry in the run was replayed; or a retry added to a total, and no write has the key",
   recipe: { without: ["fault", "overlap", "other-request", "other-key", "second-replica", "wait"] },
   explains: [...SYMPTOMS, comparePayloads],
   precondition: missesRetry,

@@ -15,7 +15,6 @@ export const compareExactNumbers: Repair = {
   title: "compare numbers as they were sent",
   code: "fingerprint = sha256(method, path, canonical body)",
   text: "Compare the digits of a number, or a decimal. A float or a rounded value loses the difference.",
-  requires: "a used key was accepted with numbers that differ only before rounding",
   recipe: { with: ["other-request"], without: ["fault"] },
   evidence(incident) {
     const pair = changedPayload(incident);
@@ -29,8 +28,6 @@ export const comparePayloads: Repair = {
   title: "refuse a used key when the payload differs",
   code: "fingerprint = sha256(method, path, canonical body)",
   text: "Compare every field that affects the outcome with the first request of the key. Refuse a difference, and change nothing.",
-  requires:
-    "after a success, the same key with another payload got a success from the same replica, or from one that replays that replica’s keys",
   recipe: { with: ["other-request"], without: ["fault"] },
   explains: [compareExactNumbers],
   evidence(incident) {
@@ -45,8 +42,6 @@ export const compareBeforeTakeover: Repair = {
   code: "update keys set … where key = $1 and lease_end < now() and fingerprint = $2",
   text: "The first request may have done a part of its work. Another payload must not continue it.",
   statement: "first-write",
-  requires:
-    "a request called the provider and was interrupted, and another payload got a success for its key without a call",
   recipe: { with: ["fault"] },
   evidence({ attempts, successes, faults, history }) {
     if (!history.calls.known) return null;
@@ -79,8 +74,6 @@ export const scopeByCaller: Repair = {
   code: "find the record by (caller, endpoint, key)",
   text: "Two customers may choose the same key. Look it up together with the account that the credentials prove.",
   statement: "first-use",
-  requires:
-    "a request with the key of another caller got that caller’s response or a mismatch, or a success without an effect",
   recipe: { with: ["other-request"], without: ["fault"] },
   evidence: (incident) => sharedScope(incident, ({ attempt }) => `from ${attempt.caller}`),
 };
@@ -91,8 +84,6 @@ export const scopeByEndpoint: Repair = {
   code: "find the record by (endpoint, key)",
   text: "One key or event id can reach several endpoints. Each endpoint must process it, even if another one has already seen it.",
   statement: "first-use",
-  requires:
-    "a request with a key from another endpoint or query got that response or a mismatch, or a success without an effect",
   recipe: { with: ["other-request"], without: ["fault"] },
   evidence: (incident) =>
     sharedScope(incident, ({ attempt: { endpoint, query } }) =>
@@ -105,7 +96,6 @@ export const scopeByResource: Repair = {
   title: "make the resource part of the request that a key stands for",
   code: "fingerprint = sha256(method, path with its ids, canonical body)",
   text: "A route such as /payments/:id/capture is the same for every payment. Put the id into the fingerprint or into the scope of the key.",
-  requires: "a used key on another resource got a success, with the first response or without an effect",
   recipe: { with: ["other-request"], without: ["fault"] },
   evidence: (incident) =>
     sharedScope(incident, ({ attempt }) =>

@@ -23,7 +23,6 @@ export const findEarlierEffect: Repair = {
   title: "let a repeated execution find the effect of the first one",
   code: "insert into … (operation_id, …) values ($1, …) on conflict (operation_id) do nothing",
   text: "An error or a lost connection does not prove a rollback. Whatever repeats the write must find the first one: a retry of the client, a retry loop, or a second worker. Give the effect a unique id that is derived from the key, and respond with the effect that exists.",
-  requires: "there are more effects than successful executions, after a 5xx, a lost response, or a single request",
   evidence: (incident) =>
     repeatedAlone(incident) ?? (incident.invariant === "totals-count-once" ? null : failedAndRepeated(incident)),
 };
@@ -34,7 +33,6 @@ export const resumeAfterFailure: Repair = {
   code: "retry: find what exists for this key, do the rest, and respond with the result",
   text: "A stored key, a message id, or other data of a failed request does not prove that its work was committed. Resume from that data, or remove it when the request fails.",
   statement: "first-write",
-  requires: "a valid request failed under a fault, and its retry got a final refusal, or a success without an effect",
   recipe: { with: ["fault"] },
   evidence(incident) {
     if (incident.violation.harm === "lost") return failedAndSkipped(incident);
@@ -50,8 +48,6 @@ export const commitKeyWithEffect: Repair = {
   code: "begin; insert the effect; complete the key; commit",
   text: "Then a failure leaves both or neither. Commit only if the request still holds the key. After an error, free only a key that is not completed.",
   needsKeyBesideEffect: true,
-  requires:
-    "key and effect do not match, and the statements or the key’s record show that they commit separately, and the effect is not a file",
   explains: [findEarlierEffect, resumeAfterFailure, surviveDisconnect],
   precondition: staysInOneDatabase,
   evidence(incident) {
@@ -97,7 +93,6 @@ export const confirmAfterCommit: Repair = {
   title: "confirm only work that can no longer be lost",
   code: "await commit; then respond",
   text: "Respond with an error if a write or the commit fails. If a worker does the work later, keep its task stored until the effect is committed, and give the time until its retry as work.comesBackMs.",
-  requires: "the first request got a success while a write or its process failed, and there is no effect",
   recipe: { with: ["fault"] },
   evidence(incident) {
     const { first, successes, effects, faults, witnesses, violation } = incident;

@@ -16,7 +16,6 @@ export const guardTheWrite: Repair = {
   title: "check and write in one step, so that overlapping requests cannot both pass",
   code: "update invoices set state = 'paid' where id = $1 and state = 'open'\n-- go on only if this changed a row",
   text: "Two requests can both pass a check before either one writes. Put the check into the update, and go on only if it changed a row. Or lock a row that both need (`for update`) before you check. Or let a unique constraint refuse the second row.",
-  requires: "overlapping requests had too many effects or winners without a fault, and no sequence of them had",
   precondition: readsWithoutLock,
   evidence: byOverlap("twice"),
 };
@@ -26,7 +25,6 @@ export const claimEachItem: Repair = {
   title: "let only one run take an item",
   code: "select … from notices where state = 'due' for update skip locked\n-- do the work and mark the item in this transaction",
   text: "Two runs can list the same item before either has marked it. Claim each item before its work: with `for update skip locked` in the transaction that marks it, or with a conditional update. A lock helps only if every job that handles these items takes it.",
-  requires: "overlapping runs had too many effects without a fault, and runs one after another had not",
   precondition: readsWithoutLock,
   evidence: byOverlap("twice"),
 };
@@ -36,7 +34,6 @@ export const updateInPlace: Repair = {
   title: "let the database compute the new number, or lock its row before you read it",
   code: "update accounts set balance = balance - $2 where id = $1 and balance >= $2",
   text: "If two requests read a number and each writes its own result, the later write erases the earlier one. Add or subtract in the update itself, or read the row with `for update`.",
-  requires: "overlapping requests were accepted, and a number changed less than it does in each sequence of them",
   precondition: readsWithoutLock,
   evidence(incident) {
     const isSmaller = ({ trial, group, tallies }: RelatedEntry): boolean =>
@@ -56,8 +53,6 @@ export const sayDoneWhenDone: Repair = {
   title: 'say "done" only when the work can no longer fail',
   code: "state: 'draft' → 'sending' → 'sent'\n-- while it is 'sending', respond 409 \"in progress\" with Retry-After",
   text: 'A client that is told "done" does not try again. Give work in flight a state of its own, and respond "in progress" to a duplicate that finds it. Or let the duplicate wait for a lock until the first request has ended.',
-  requires:
-    "a duplicate got the response of a finished request while the first was in flight, the first then failed, and an effect is missing",
   evidence(incident) {
     const { entry } = trialsOf(incident);
     if (entry === undefined || symptomOf(incident.history, entry) !== "done-too-early") return null;
@@ -70,8 +65,6 @@ export const commitStateWithEffect: Repair = {
   title: "commit the state that says done in the transaction of the effect",
   code: "begin; update invoices set state = 'paid' …; insert into movements …; commit",
   text: "If the two commit apart, a fault between them leaves one without the other. The next try then repeats the effect, or skips it.",
-  requires:
-    "a try was stopped by a kill or a refused write, after the next try a table has an effect twice or lacks one, and all tables are in one database",
   precondition: fitsOneTransaction,
   evidence(incident) {
     const entry = faultedAlone(incident);
@@ -97,7 +90,6 @@ export const leaveFailedWorkOpen: Repair = {
   title: "leave the work to the next try when a step fails",
   code: "try { …the work…; mark it as done } catch (error) { give the claim back; throw error }",
   text: "Mark the work as done only after its last step, and do not swallow the error of a step. If you claim the work first, give the claim back on an error, and let it expire after a crash.",
-  requires: "a try met a fault, and an effect is missing although it reported success or later tries came",
   evidence(incident) {
     const entry = faultedAlone(incident);
     const [first, ...later] = entry?.use.attempts ?? [];
@@ -115,7 +107,6 @@ export const providerKeyFromItem: Repair = {
   title: "give the call a provider key that is made from its invoice, order, or other item",
   code: "stripe.paymentIntents.create(…, { idempotencyKey: 'collect-' + invoice.id })",
   text: "A call cannot commit with your write, so the next try makes it again. The provider recognises that only by an equal provider key, and Stripe’s SDKs make up a new one for each call unless you pass one. If your provider takes none, ask it about the first call instead.",
-  requires: "a try met a fault, and a call that moves money took effect again in the next try",
   evidence(incident) {
     const entry = faultedAlone(incident);
     const call =
@@ -130,7 +121,6 @@ export const refuseBeforeWriting: Repair = {
   title: "leave no effect behind when you refuse a request",
   code: "if (isPaid) { await rollback(); return conflict(); }   // before any call",
   text: "A client that is refused takes it that nothing has happened. Decide before the first write or call, or roll back on a refusal.",
-  requires: "without a fault, all requests but one were refused, and there are more effects than one leaves",
   evidence(incident) {
     const { entry, group } = trialsOf(incident);
     if (entry?.harms[0] !== "twice") return null;
@@ -148,7 +138,6 @@ export const skipWhatIsDone: Repair = {
   title: "record that the work is done, and do it only if that record is missing",
   code: "update invoices set state = 'paid' where id = $1 and state = 'open'\n-- do the work only if this changed a row, in the same transaction",
   text: "Only your data can tell a repeat from a first try. Change a state with a conditional update, and do the work only if that changed a row. Or make the effect unique by its object.",
-  requires: "a request or a run took effect again when it came a second time, without overlap and without a fault",
   evidence(incident) {
     const { entry, group } = trialsOf(incident);
     const sequence = group.find((one) => isSequence(one) && one.harms[0] === "twice");
@@ -171,7 +160,6 @@ export const checkTheLimit: Repair = {
   title: "refuse a request when the limited thing is taken",
   code: "update shows set seats = seats - 1 where id = $1 and seats > 0\n-- refuse the request if this changed no row",
   text: "Put the limit into a conditional update or a constraint, so that it also holds for overlapping requests. If all these requests may win, raise `winners`, or let the setup make less of the thing.",
-  requires: "more requests were accepted than `winners` allows, also one after another",
   evidence(incident) {
     const { entry, group } = trialsOf(incident);
     const hasTooMany = (one: RelatedEntry): boolean => symptomOf(incident.history, one) === "too-many-winners";

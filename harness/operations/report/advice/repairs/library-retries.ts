@@ -22,8 +22,6 @@ export const restartTransaction: Repair = {
   title: "after a deadlock or a conflict, restart the whole transaction",
   code: "on error 1213 or 1020: rollback; begin; run every statement again",
   text: "MySQL rolls the whole transaction back in a deadlock, and MariaDB also in a snapshot conflict. Its earlier writes are gone, and later statements are no longer a part of it. Do not repeat or skip the one statement: go back to `begin`, or respond with an error.",
-  requires:
-    "MySQL or MariaDB ended a transaction in a deadlock or a snapshot conflict, and the request went on without a rollback or a new start",
   explains: [
     commitKeyWithEffect,
     commitWritesTogether,
@@ -62,7 +60,6 @@ export const repeatableRedisWrite: Repair = {
   title: "make the write to Redis safe to send twice",
   code: "in one script: if redis.call('SET', 'done:' .. id, 1, 'NX') then make the change end",
   text: "A lost reply does not show whether Redis has executed a write. ioredis sends it again by itself, and with other clients a retry does. Let the script that makes the change also check and set a mark of the operation. A check in a command before it is not sent again.",
-  requires: "the reply to a Redis write was lost, and only what Redis holds was changed twice",
   recipe: { with: ["fault"] },
   explains: [findEarlierEffect, countOnce],
   evidence({ history, faults, attempts, first, violation }) {

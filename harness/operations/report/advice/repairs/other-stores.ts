@@ -13,8 +13,6 @@ export const guardInOwnStore: Repair = {
   title: "make the write to the other store safe to repeat, and repeat it with every retry",
   code: "commit; then in every attempt: make the other write, unless its store has it",
   text: REPEAT,
-  requires:
-    "a request got a 5xx or no response, its retry got a success, one store has its write once, and another store has its write twice or lacks it",
   recipe: { with: ["fault"] },
   evidence(incident) {
     const { violation, first, successes, effects, history } = incident;

@@ -17,7 +17,6 @@ export const keepKeysUnderOverload: Repair = {
   code: "update idempotency_keys set state = 'completed' … where key = $1 and token = $2",
   text: "A lease can end while its request waits, so check the token of the claim in the transaction of the effect. If the key store is too busy, respond with 503. Never go on without the key.",
   needsKeyBesideEffect: true,
-  requires: "without a fault, an operation took effect again while a load made requests time out or be shed",
   evidence(incident) {
     const { history, faults, attempts, effects } = incident;
     if (!isUnderLoad(history.scenario) || history.faults.length + faults.length > 0 || (effects?.length ?? 0) < 2)

@@ -13,8 +13,6 @@ export const countOnce: Repair = {
   title: "make every write of the operation only once for each key",
   code: "if (isFirstExecution) { …every write… }   // not for a replay, and not before the claim",
   text: "A duplicate must skip every write of the operation, not only the main one. Move this write into the transaction that completes the key. That includes a concurrent duplicate: decide by a unique key, or read the state after you get a lock.",
-  requires:
-    "retries without a fault repeat a write, or a write that commits before the effect stays when its request has no effect",
   evidence(incident) {
     const found = repeatedOrLeft(incident);
     const site = siteOutside(incident);
@@ -52,7 +50,6 @@ export const parkPoisonMessages: Repair = {
   title: "move a message aside when it fails again and again",
   code: "x-dead-letter-exchange, x-delivery-limit: 5",
   text: "The messages behind it must still be processed.",
-  requires: "a valid message was never acknowledged while a failing one was redelivered",
   evidence: stated,
 };
 
@@ -61,8 +58,6 @@ export const keepThePromise: Repair = {
   title: "respond as the contract promises, or change the contract",
   code: "the response or the header that the line “expected” names",
   text: "Clients rely on it. Check a key before any work, mark exactly the stored responses as replays, and tell a waiting client a time within the lease.",
-  requires:
-    "the response to a missing or malformed key, the mark of a replay, or `Retry-After` differs from the contract",
   evidence: (incident) => ((incident.effects?.length ?? 0) > 1 ? null : stated(incident)),
 };
 

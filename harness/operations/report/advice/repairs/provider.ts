@@ -20,8 +20,6 @@ export const askTheProvider: Repair = {
   title: "ask the provider about the first call before you call again",
   code: "GET /charges?key=…",
   text: "A call without a clear response may have charged. Record the call before you make it. A retry that finds this record asks the provider, and charges only if nothing was charged.",
-  requires:
-    "after a fault, the provider was called again with the same key, and the service had not asked about the first call",
   recipe: { with: ["fault"] },
   explains: [surviveDisconnect],
   evidence(incident) {
@@ -42,7 +40,6 @@ export const stableProviderKey: Repair = {
   title: "use one key for each provider call, the same in every try",
   code: 'POST /charges   idempotency-key: caller + ":" + client’s key',
   text: "A provider recognises a repeated call only by its key. Derive that key from values that survive an error, a crash, and a cleanup. Stripe’s SDKs make up a new key for each call unless you pass one. If your provider ignores keys, ask it about the first call instead.",
-  requires: "the provider got several calls for one operation, with different keys or without a key",
   explains: [askTheProvider],
   evidence(incident) {
     const { calls } = incident;
@@ -61,7 +58,6 @@ export const storeTheDecline: Repair = {
   title: "replay a decline as the final response",
   code: "update idempotency_keys set state = 'completed', status = 402 …",
   text: "The provider has decided. Send every retry the decline. A customer who tries another card sends a new key.",
-  requires: "the provider declined, the client got a refusal, and a retry led to another call",
   evidence(incident) {
     const { calls, history, first, attempts, violation } = incident;
     const retry = attempts.find((one) => isBefore(first, one));
@@ -79,7 +75,6 @@ export const redoAllAfterDecline: Repair = {
   title: "after a declined call, replay the refusal or execute the whole operation again",
   code: "if (operation.status === 'rejected') return storedRefusal;   // before the call",
   text: "A provider need not store a refusal under its key, so the same call can succeed later. Either send every retry the refusal, without a call. Or let the retry repeat every write that the refused attempt took back or left out, such as a debit.",
-  requires: "the provider declined a call and executed it in a retry, and the operation then lacked a part",
   evidence(incident) {
     const { history, first, successes, violation } = incident;
     const [success] = successes;
@@ -97,7 +92,6 @@ export const confirmOnlyCharges: Repair = {
   title: "report success only for a charge that the provider has confirmed",
   code: "GET /charges?key=…",
   text: "An error, a timeout, or an unknown charge is not a success. Keep the operation open until the provider names the charge.",
-  requires: "a client got a success, and every call to the provider failed or was declined",
   evidence(incident) {
     const {
       calls,
@@ -119,7 +113,6 @@ export const retryThrottledCall: Repair = {
   title: "treat a provider’s 429 or 503 as “not yet”, and not as a result",
   code: "if (status === 429 || status >= 500) throw retryLater(retryAfter);   // store nothing under the key",
   text: "The provider has not executed the call. Wait for its Retry-After and repeat that one call with the same key, or pass the refusal on and leave the operation open for the retry. Stripe’s 429 has the type invalid_request_error, so check the status before the type.",
-  requires: "a dependency refused a call with Retry-After, and the operation then failed for good",
   recipe: { with: ["fault"] },
   evidence({ history, last, witnesses, violation }) {
     const found = finalThrottles(history).find(({ use }) => use.reference === last.attempt.reference);

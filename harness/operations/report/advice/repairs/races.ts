@@ -23,8 +23,6 @@ export const releaseOwnClaim: Repair = {
   title: "free a key only if this request holds it and has not completed it",
   code: "delete from idempotency_keys where key = $1 and token = $2 and state <> 'completed'",
   text: "Give each claim a new token, and put the token and the unfinished state into the condition of the delete. An error does not prove that the work was rolled back, or that the key is still yours.",
-  requires:
-    "a request that did not succeed deleted a completed key or the claim of another one; or a stalled request failed after its retry had succeeded, and the next retry executed again",
   explains: [askTheProvider, findEarlierEffect],
   evidence(incident) {
     const { first, faults } = incident;
@@ -55,7 +53,6 @@ export const fenceStalledWork: Repair = {
   text: "Give every claim and every takeover a new token, and check it in the transaction of the effect. 0 rows: roll back. No lease is long enough to replace this check.",
   statement: "last-write",
   needsKeyBesideEffect: true,
-  requires: "a retry succeeded while a request or the reconciler was stalled or slow, and both took effect",
   explains: [askTheProvider],
   evidence(incident) {
     const { first, faults } = incident;
@@ -94,7 +91,6 @@ export const atomicTakeover: Repair = {
   code: "update idempotency_keys set token = $3, state = 'in_progress' … where key = $1 and token = $2",
   text: "Take the key over in one statement that checks the state that you read. 1 row: do the work. 0 rows: another retry was faster.",
   statement: "first-write",
-  requires: "after a request failed, two concurrent retries both took effect",
   recipe: { with: ["fault"] },
   evidence(incident) {
     const { first } = incident;
@@ -113,8 +109,6 @@ export const atomicClaim: Repair = {
   code: "insert into idempotency_keys … on conflict do nothing",
   text: "Decide in one atomic step that all replicas share. Only the request that really inserted the key does the work, and it commits only if it still holds the key. If you use a lock, read the key again after you get it.",
   statement: "first-use",
-  requires:
-    "without a fault, concurrent requests within one lease took effect more than once, and retries in turn did not",
   recipe: { without: ["fault"], fineWithout: "overlap" },
   explains: [atomicTakeover, fenceStalledWork, claimBeforeWriting, handleDuplicateCollision, surviveDisconnect],
   evidence(incident) {

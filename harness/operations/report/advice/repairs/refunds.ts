@@ -11,7 +11,6 @@ export const refundUntilDone: Repair = {
   title: "record that a refund is owed, and try it until the provider confirms it",
   code: "set state = 'refunding';   commit;   await refund(…);   set state = 'failed'",
   text: "A refund can fail, and its process can die. Wait for its result, and store the failure as final only after it. Until then a retry, the job, or a reconciler must find the refund that is owed, and repeat it with the same provider key.",
-  requires: "a fault hit a request that fails by design, and its only charge was never refunded",
   recipe: { with: ["fault"] },
   evidence(incident) {
     const account = accountOf(incident, "never");
@@ -26,7 +25,6 @@ export const refundOnce: Repair = {
   title: "send every refund of one charge with the same key",
   code: "await refund(charge, { idempotencyKey: `refund-${charge.id}` })",
   text: "A retry or a duplicate repeats the refund, and the provider takes it for another one. Derive its key from the charge. If the provider has no keys, let only one request make the refund, and ask the provider before you repeat it.",
-  requires: "a request that fails by design got more refunds than charges",
   evidence(incident) {
     const account = accountOf(incident, "twice");
     if (account === undefined) return null;

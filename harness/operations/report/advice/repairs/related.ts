@@ -15,7 +15,6 @@ export const lockTheObject: Repair = {
   title: "let every handler lock the object before it reads its state",
   code: "update orders set status = 'paid' where id = $1 and status = 'pending'\n-- fulfil only if this changed a row, in the same transaction",
   text: "Both handlers can read the old state before either one writes. A lock helps only if all of them take it.",
-  requires: "messages about one fact took effect twice when they overlapped, and once in every sequence",
   precondition: readsWithoutLock,
   evidence(incident) {
     const { entry, group } = trialsOf(incident);
@@ -31,7 +30,6 @@ export const oneEffectPerObject: Repair = {
   title: "make the effect unique by its object, not by the id of a message",
   code: "create unique index on credits (payment_id);\ninsert into credits (payment_id, …) values ($1, …) on conflict do nothing",
   text: "Each message has its own id, and a return page has none. Only the object is the same in all of them.",
-  requires: "messages about one fact took effect twice although they did not overlap",
   explains: [lockTheObject],
   evidence(incident) {
     const { entry, group } = trialsOf(incident);
@@ -46,7 +44,6 @@ export const applyOnlyNewerEvents: Repair = {
   title: "keep the newest state of the object, whichever event comes last",
   code: "insert into subscriptions (id, status, event_at) values ($1, $2, $3)\non conflict (id) do update set status = $2, event_at = $3 where subscriptions.event_at < $3",
   text: "Store the time of the newest event, and skip older ones. If the object does not exist yet, create it, or refuse the event so that it comes again. Or fetch the object from the sender.",
-  requires: "after an older message came late, the object had the state that this message leaves in the declared order",
   evidence(incident) {
     const { entry } = trialsOf(incident);
     if (entry?.harms[0] !== "lost") return null;
@@ -63,8 +60,6 @@ export const acknowledgeAfterCommit: Repair = {
   title: "commit the id of a message with its effect, and acknowledge only then",
   code: "begin; insert into inbox (id) values ($1); …the effect…; commit\n-- on any error: roll back, and respond with a 5xx",
   text: "A sender delivers a message again only until it gets a 2xx. If the id and the effect commit apart, a fault between them loses the effect or repeats it.",
-  requires:
-    "a message lost its effect, or repeated a write, when its handler met a fault, and one database holds the wrong writes",
   precondition: fitsOneTransaction,
   evidence(incident) {
     const { entry } = trialsOf(incident);

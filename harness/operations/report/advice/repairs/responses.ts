@@ -15,8 +15,6 @@ export const replayFirstResponse: Repair = {
   code: "status, headers, body",
   text: "Store the status, the promised headers, and the whole body as the first request got them. Never overwrite them, and replay those. Store a body before compression, or together with its Content-Encoding.",
   statement: "last-write",
-  requires:
-    "no fault, and a retry of a success gets another success for one effect, a refusal of its key, or a refusal before later retries are replayed",
   evidence(incident) {
     const pair = replayed(incident);
     if (pair === null) return refusedAsRepeat(incident) ?? refusedAtFirst(incident);
@@ -41,8 +39,6 @@ export const keyBeforeBusinessRules: Repair = {
   title: "decide about a duplicate by its key, before any business rule",
   code: "claim or look up the key; only then check funds, quota, and uniqueness",
   text: "A business rule cannot tell a duplicate from a second operation. A duplicate gets the first response, or is told to wait while the first request runs.",
-  requires:
-    "a request succeeded, its duplicate got a final refusal that is not about the key, and no other request used the key",
   recipe: { without: ["fault", "other-request"] },
   evidence(incident) {
     const {
@@ -71,8 +67,6 @@ export const refusalKeepsRecord: Repair = {
   title: "leave the record of a key unchanged when you refuse another request",
   code: "update idempotency_keys … where key = $1 and token = $2 and state <> 'completed'",
   text: "Only the request that holds the claim may change the record of a key.",
-  requires:
-    "another payload was refused, and it changed the key’s record, or a retry of the original then got that refusal",
   recipe: { with: ["other-request"], without: ["fault"] },
   evidence(incident) {
     const { history, attempts, first, last, successes, controls } = incident;

@@ -13,7 +13,6 @@ export const caseSensitiveKeys: Repair = {
   code: "key varbinary(255)   -- MySQL; in PostgreSQL, text and not citext",
   text: "The column, its index, and the code must tell “ABC” from “abc”.",
   statement: "first-use",
-  requires: "a new key that differs from a used one only in case was treated as used, and no unlike key was",
   recipe: { with: ["other-request"], without: ["fault"] },
   evidence: (incident) => confused(incident, "case", "differ only in upper and lower case"),
 };
@@ -24,7 +23,6 @@ export const separateKeySuffixes: Repair = {
   code: "primary key (key, kind), not key || ':response'",
   text: "Match whole keys. A client may choose a key that ends like one of your own record names.",
   statement: "first-use",
-  requires: "of two keys of which one begins with the other, one was treated as used, and no unlike key was",
   recipe: { with: ["other-request"], without: ["fault"] },
   evidence: (incident) => confused(incident, "suffix", "differ only in a suffix"),
 };
@@ -35,8 +33,6 @@ export const storeWholeKeys: Repair = {
   code: "key text not null",
   text: "Refuse a key that is too long before any work. Two keys that differ only at their end are different keys.",
   statement: "first-use",
-  requires:
-    "two long keys that differ only at their end were confused, or only long keys have no record and no replay, or a key got only server errors while shorter keys or UUIDs succeeded",
   recipe: { with: ["other-request"], without: ["fault"] },
   explains: [separateKeySuffixes],
   evidence: (incident) =>

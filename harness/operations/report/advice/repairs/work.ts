@@ -22,8 +22,6 @@ export const readUnsentEvents: Repair = {
   title: "let the worker find its work by a mark, and not by a cursor",
   code: "select … from events where sent_at is null for update skip locked",
   text: "An id or a time is given out before the commit. So a later row can become visible first, and a cursor then skips the earlier row for good. Mark or delete each row when its work is done.",
-  requires:
-    "a commit was slow, a worker did the work of a later request meanwhile, and no worker ever touched the slow one",
   recipe: { with: ["fault", "other-key"] },
   evidence(incident) {
     const { history, first } = incident;
@@ -42,7 +40,6 @@ export const enqueueWithCommit: Repair = {
   title: "let a job start only after its request has committed",
   code: "begin; insert the order; insert the job or an outbox row; commit",
   text: "A worker can take a job that is enqueued outside the transaction before its rows exist, and then finds nothing to do.",
-  requires: "the commit of a single request was slow, the request succeeded, and its later work is missing",
   recipe: { with: ["fault"] },
   evidence: afterOwnFault("lost", ["slow-commit"]),
 };
@@ -52,7 +49,6 @@ export const finishJobLast: Repair = {
   title: "keep a job until its work is done, and run it again after a failure",
   code: "take the job with a lease; do the work; then acknowledge it or mark it as done",
   text: "A job does not survive a failure of its worker if it lives only in memory, is acknowledged or marked as done before its work, has a handler that swallows the error, or has no retries.",
-  requires: "a single request succeeded, its worker or a call of it failed, and its work did not come back",
   recipe: { with: ["fault"] },
   evidence(incident) {
     const found =
@@ -69,7 +65,6 @@ export const makeJobRepeatable: Repair = {
   title: "let a job that runs again skip the steps that are done",
   code: "begin; insert into done_steps (job, step) values ($1, $2) on conflict do nothing; if inserted, write the effect; commit",
   text: `${REDELIVERY} Commit a unique record of each step with its effect.`,
-  requires: "a single request succeeded, and the work after its response happened twice",
   evidence(incident) {
     const found = ranTwice(incident);
     const site = wrongSitesOf(incident).find(isPattern);
@@ -82,7 +77,6 @@ export const claimJobOnce: Repair = {
   title: "let only one worker take a job",
   code: "select … from jobs where state = 'queued' for update skip locked",
   text: "Two workers can read the same job before either has marked it. Read and mark a job in one step: in one conditional update, or in the transaction that holds its lock.",
-  requires: "a single request succeeded, no worker failed, and two workers did its work",
   explains: [makeJobRepeatable],
   evidence: (incident) => afterOwnFault("twice", ["slow-worker"])(incident) ?? byTwoWorkers(incident),
 };
