@@ -1,8 +1,18 @@
 import { describe, expect, test } from "vitest";
-import { type RouteSketch, reportOfRoutes, type StatementSketch } from "../../dev/testing/route-sketch.ts";
+import {
+  judgementOfRoutes,
+  type RouteSketch,
+  reportOfRoutes,
+  type StatementSketch,
+} from "../../dev/testing/route-sketch.ts";
 import { FAULT, row, set } from "../../dev/testing/trial-sketch.ts";
+import { extended } from "../../model/run/extended.ts";
 import type { TracedStatement } from "../../model/run/trace.ts";
 import { findingsOf } from "../../report/reporters/findings.ts";
+import { violationsIn } from "../judge/judge-trials.ts";
+import { failedTrialOf } from "./failed-trial.ts";
+import { swallowedError } from "./repairs/faults.ts";
+import { seenIn } from "./repairs/seen.ts";
 
 const RACE = { route: "POST /orders", rows: 2, trial: { kind: "interleaving" } } as const;
 const once = [set("balance", "0", "30")];
@@ -330,4 +340,21 @@ describe("a write on another connection than its transaction", () => {
   test("is not blamed if that transaction commits", () => {
     expect(findingsIn({ ...failed, statements: statementsTo("commit") })[0]?.repair?.title ?? "").not.toMatch(/^send/);
   });
+});
+
+test("an error that got a 500 is not called ignored, although a duplicate has succeeded before it", () => {
+  const repairAfter = (completedAt: readonly [number, number]) => {
+    const statements: StatementSketch[] = [[0, INSERT, { hasFailed: true }]];
+    const judgement = judgementOfRoutes([
+      { route: RACE.route, rows: 0, trial: FAULT, statuses: [201, 500], statements },
+    ]);
+    const [check] = judgement.scenarios.flatMap(({ checks }) => checks).filter((one) => violationsIn(one).length > 0);
+    const [failed] = check ? violationsIn(check).map((one) => failedTrialOf(check.history, one)) : [];
+    if (failed === undefined) throw new Error("the trial has not failed");
+    const attempts = failed.history.attempts.map((one, at) => extended(one, { completedAt: completedAt[at] ?? 0 }));
+    return swallowedError(seenIn({ ...failed, history: extended(failed.history, { attempts }) }))?.id;
+  };
+  // The responses are listed in the order of their arrival.
+  expect(repairAfter([10_000, 20_000])).toBe("confirm-after-commit");
+  expect(repairAfter([20_000, 10_000])).toBeUndefined();
 });

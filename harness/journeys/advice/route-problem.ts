@@ -91,10 +91,10 @@ export function harmsOf(outcome: Outcome, wrong: readonly StateDifference[]): Fa
   return firstOfEach(wrong, siteOfDifference).map((one) => {
     const { what, found, expected } = amountsOf(one, outcome.assessment);
     const text = one.side === "other" ? `${what} is ${found}` : countInWords(what, found);
-    return {
-      site: siteOfDifference(one),
-      text: found === expected ? `${placeInWords(siteOfDifference(one))} differs` : `${text}, not ${expected}`,
-    };
+    // A history has only the hash of a long text, in square brackets.
+    const isTelling = found !== expected && ![found, expected].some((value) => value.startsWith("["));
+    const site = siteOfDifference(one);
+    return { site, text: isTelling ? `${text}, not ${expected}` : `${placeInWords(site)} differs` };
   });
 }
 

@@ -1,4 +1,5 @@
 /** Annotates the important steps in the trace of a failed trial. */
+import { placeInWords, plainPlaces } from "../../model/run/plain-places.ts";
 import type { TracedStatement } from "../../model/run/trace.ts";
 import type { FailedRoute } from "../../report/reported-route.ts";
 import type { Case } from "../../report/trace/case.ts";
@@ -37,7 +38,9 @@ function marksOf(failure: Case, { places, column, disturbance, isOfNewRows }: Fa
   const [last, response] = [steps.at(-1), failure.victims.at(-1)];
   const success = failure.victims.find(({ outcome }) => outcome.kind === "responded" && outcome.status < 400);
   if (kind === "missing-effect" || (kind === "wrong-final-state" && last === undefined))
-    return success ? [mark(success, () => `a success, although the work in ${places[0]} is not done`)] : [];
+    return success
+      ? [mark(success, () => `a success, although the work in ${placeInWords(places[0] ?? "")} is not done`)]
+      : [];
   if (kind !== "extra-effect" && kind !== "wrong-final-state")
     return response ? [mark(response, () => "the last response that the client gets")] : [];
   if (last === undefined) return [];
@@ -47,10 +50,10 @@ function marksOf(failure: Case, { places, column, disturbance, isOfNewRows }: Fa
   if (disturbance === "race" && kind !== "extra-effect" && there.every((one) => isSameActor(one, last))) return [];
   if (first === undefined || kind !== "extra-effect")
     return [
-      mark(
-        last.step,
-        () =>
+      mark(last.step, () =>
+        plainPlaces(
           `the last ${isCall(last) ? "call to" : isOfNewRows ? "insert into" : "write to"} ${places[0]}${ofColumn.length > 0 ? `.${column}` : ""}`,
+        ),
       ),
     ];
   if (isCall(first) && isCall(last)) return repeatedCall(first.step, last.step);

@@ -7,6 +7,7 @@ import type { Recorded } from "../../model/run/history.ts";
 import { plainRequests } from "../../model/run/key-use.ts";
 import { movesMoney, type OutboundResult } from "../../model/run/outbound.ts";
 import type { TracedCall, TracedStatement } from "../../model/run/trace.ts";
+import { RESPONSE } from "../../model/run/wrong-place.ts";
 import { gistOf, isCommand } from "../../model/target/command.ts";
 import { describe, type IndeterminateReason } from "../../model/target/operation.ts";
 import { faultWords, workerIn } from "../failures/fault-words.ts";
@@ -131,7 +132,7 @@ const NO_RESPONSE: Readonly<Record<IndeterminateReason, string>> = {
 
 function responseWords(
   request: Recorded,
-  { labelOf }: Cast,
+  { labelOf, violation: { route } }: Case,
   shown: readonly Recorded[],
 ): Pick<TraceRow, "text" | "result" | "notes"> {
   const { outcome, attempt, completedAt } = request;
@@ -162,8 +163,9 @@ function responseWords(
   const twin = earlier.find(
     ({ one }) => one.attempt.key === attempt.key && (attempt.key !== null || isSameTarget(one, request)),
   );
-  const notes =
-    twin && body.text.length > BODY_CHARACTERS_MAX ? bodyChanges(twin.body.text, body.text, labelOf(twin.one)) : [];
+  // If a trial has left wrong data, two bodies differ mostly in ids and times, which explain nothing.
+  const isCompared = twin && body.text.length > BODY_CHARACTERS_MAX && (!route || route.places.includes(RESPONSE));
+  const notes = isCompared ? bodyChanges(twin.body.text, body.text, labelOf(twin.one)) : [];
   const result = cut(body.text.slice(0, 4 * BODY_CHARACTERS_MAX).replace(/\s*\n\s*/g, " "), BODY_CHARACTERS_MAX);
   return { text: String(status), result, ...(notes.length > 0 && { notes }) };
 }

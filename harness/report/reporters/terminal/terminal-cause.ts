@@ -48,14 +48,16 @@ export function causeLines(cause: ToldCause, options: CauseOptions, colors: Colo
   const wrapped = (lines: readonly Line[]) => lines.flatMap(([label, text]) => hanging(labelOf(label), text, width));
   const paint = { mark: colors.red, fault: colors.yellow, dim: colors.dim };
   const steps = violationLines(shown, paint, isVerbose ? undefined : width - 2);
-  const code = codeLines(cause.code).map((line) => truncated(`    ${line}`, width - 1));
+  const code = codeLines(cause.code).map((line) =>
+    line.startsWith(">") ? colors.bold(`    ${line}`) : colors.dim(truncated(`    ${line}`, width - 1)),
+  );
   return [
     colors.bold(causeHeadline(cause, options, colors)) + numberText(cause),
     ...(shown.route || headline(cause, options).endsWith(shown.message.slice(1))
       ? []
       : hanging("    ", shown.message, width)),
     ...wrapped([...keyLines(shown), ...factLines(cause)]),
-    ...code.map((line) => (line.startsWith("    >") ? colors.bold(line) : colors.dim(line))),
+    ...code,
     "",
     ...steps.map((line) => `${shown.trace ? "  " : "    "}${line}`.trimEnd()),
     "",
