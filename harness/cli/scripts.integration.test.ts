@@ -73,8 +73,8 @@ test("the script of a journey shows a stored refusal", LIMIT, async () => {
     directory,
     env: { IDEMPROOF_NO_MINIMISE: "" },
   });
-  expect(ran.stdout).toContain("(refusal-keeps-record)");
   const summary = JSON.parse(await readFile(join(directory, "out/summary.json"), "utf8"));
+  expect(summary.findings[0].repair.id).toBe("refusal-keeps-record");
   expect(summary.findings[0].script).toEqual({ file: "reproduce-1.mjs", variables: [], urls: 1 });
   // The history holds the try, so a later command offers the script without a service.
   expect((await idemproof(["check", "out/history.ndjson", "--json"], { directory })).stdout).toContain(SCRIPT_MARK);

@@ -79,7 +79,7 @@ test("the example with one wrong line fails an interleaving", LONG, async () => 
   await edit("server.mjs", "claim.rowCount === 1", "claim.rowCount <= 1");
   const { code, stdout, stderr } = await idemproof(runIn(folder, "--only", "orders-of-equal-requests"));
   expect(code, `${stderr}${stdout}`).toBe(1);
-  expect(stdout).toMatch(/✗ at-most-one-effect/);
+  expect(stdout).toMatch(/^✗ POST \/orders: One order was created/m);
 });
 
 const SERVER = `const fs = require("fs");
@@ -275,6 +275,6 @@ journeys: { pay: { file: pay.journey.yaml } }`,
   if (process.getuid?.() !== 0)
     return void expect(stderr).toContain("is not restored, because it is inside a container");
   // Both routes append to one file, so they share a finding.
-  expect(stdout, stderr).toMatch(/✗ POST \/orders.*file:invoice-\*\.txt.*\n.*\n +also in +POST \/payments/);
+  expect(stdout, stderr).toMatch(/✗ POST \/orders.*file:invoice-\*\.txt.*\n(.+\n)+ +also in +POST \/payments/);
   expect(await readFile(join(folder, "r", "history.ndjson"), "utf8")).toContain("file:/tmp/last.txt is not restored");
 });

@@ -64,6 +64,7 @@ export function causeLines(cause: ToldCause, options: CauseOptions, colors: Colo
     ...wrapped(isVerbose ? adviceLines(shown) : shortAdviceLines(shown)),
     // A user copies these lines, so they are not wrapped.
     ...(permitText(shown) === "" ? [] : [`    ${permitText(shown)}`]),
+    ...labelled(options.page === undefined ? [] : scriptLines(cause.lead, options.page)),
     ...labelled(isVerbose ? referenceLines(cause, options) : [commandOf(cause, options)]),
     "",
   ];
@@ -81,7 +82,7 @@ function commandOf({ lead, target }: ToldCause, { again }: CauseOptions): Line {
 /** The ids under which the manual and the other commands know the failure, and all its commands. */
 function referenceLines(cause: ToldCause, { page }: CauseOptions): readonly Line[] {
   const { title, lead, others, scenarios, target } = cause;
-  const commands = [...(page === undefined ? [] : scriptLines(lead, page)), ...commandLines(lead, target)];
+  const commands = commandLines(lead, target);
   if (lead.route) return commands;
   return [
     ["violates", `${lead.invariant}: ${title}`],
