@@ -351,8 +351,8 @@ test("an error that got a 500 is not called ignored, although a duplicate has su
     const [check] = judgement.scenarios.flatMap(({ checks }) => checks).filter((one) => violationsIn(one).length > 0);
     const [failed] = check ? violationsIn(check).map((one) => failedTrialOf(check.history, one)) : [];
     if (failed === undefined) throw new Error("the trial has not failed");
-    const attempts = failed.history.attempts.map((one, at) => extended(one, { completedAt: completedAt[at] ?? 0 }));
-    return swallowedError(seenIn({ ...failed, history: extended(failed.history, { attempts }) }))?.id;
+    const attempts = failed.history.attempts.map((one, at) => ({ ...one, completedAt: completedAt[at] ?? 0 }));
+    return swallowedError({ ...seenIn(failed), history: extended(failed.history, { attempts }) })?.id;
   };
   // The responses are listed in the order of their arrival.
   expect(repairAfter([10_000, 20_000])).toBe("confirm-after-commit");
