@@ -7,7 +7,14 @@ type Write = readonly [place: string, id: string, after: Row, before?: Row];
 
 function bookingOf(writes: readonly Write[], stored: Row = {}, given = ""): Booking {
   const rows = writes.map(([place, id, after, before]) => ({ place, id, after, before, table: tableOf([], ["id"]) }));
-  return { rows, sent: [], wasGiven: (value) => value === given, choices: [], rowAt: () => stored };
+  return {
+    rows,
+    sent: [],
+    wasGiven: (value) => value === given,
+    hasCreated: () => false,
+    choices: [],
+    rowAt: () => stored,
+  };
 }
 
 const order = (id: string, cells: Row = {}): Write => ["orders", id, { id, status: "paid", total: "900", ...cells }];
@@ -106,6 +113,8 @@ test.each([
   ["nummer", "100", "101", "fails"],
   ["starts", "2031-01-05 09:00:00", "2031-01-05 10:00:00", "fails"],
   ["company_id", "100", "100", "passes"],
+  ["cart_id", "100", "101", "asks"],
+  ["cart_id", "c-7f", "c-9a", "asks"],
   ["price", "100", "110", "asks"],
   ["preis", "100", "110", "asks"],
   ["base_version", "3", "4", "asks"],
@@ -126,6 +135,15 @@ test("an equal id that no client was given only asks, because a service may assi
     Booking,
   ];
   expect(doubledColumns([one, same], [one, other])).toEqual([{ site: "orders.agent_id", isHandedOut: false }]);
+});
+
+test("two flows may pay the cart that one of them has created, but only if they have one user", () => {
+  const payment = (id: string, cart: string) => bookingOf([order(id, { cart_id: cart })], {}, cart);
+  const [one, same, other] = [payment("1", "70"), payment("2", "70"), payment("2", "71")];
+  const creator = { ...same, hasCreated: (id: string) => id === "70" };
+  expect(doubledColumns([one, creator], [one, other], true)).toEqual([]);
+  expect(doubledColumns([one, creator], [one, other], false)).toHaveLength(1);
+  expect(doubledColumns([one, same], [one, other], true)).toHaveLength(1);
 });
 
 test.each<[string, Choice, Choice, boolean]>([

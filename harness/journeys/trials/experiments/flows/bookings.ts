@@ -25,6 +25,8 @@ export interface Booking {
   readonly sent: readonly Slot[];
   /** Whether one of the customer's requests copied this value from an earlier response. */
   wasGiven(value: string): boolean;
+  /** Whether an earlier request of this customer has created the row with this id. */
+  hasCreated(id: string): boolean;
   /** One entry for each value in the customer's last request. An index means the same field for both customers. */
   readonly choices: readonly Choice[];
   /** Returns any stored row, as it was after the customer's last request. */
@@ -168,8 +170,13 @@ function addsTo(row: ChangedRow, theirs: ChangedRow | undefined, { accepts, vari
  * interleaved (`now`). A column counts only if they store different values when one customer starts after the other has
  * finished (`inTurn`). In both arguments, the customer who finished first is at index 0.
  * `isHandedOut` is true if the service gives each customer such a value, which it then offers to no other customer.
+ * Two flows of one user may share the object that one has created. The search of states asks about its second use.
  */
-export function doubledColumns(now: readonly [Booking, Booking], inTurn: readonly [Booking, Booking]) {
+export function doubledColumns(
+  now: readonly [Booking, Booking],
+  inTurn: readonly [Booking, Booking],
+  isOneUser = false,
+) {
   const [[first, second], [firstInTurn, secondInTurn]] = [now, inTurn];
   return second.rows.flatMap((row) =>
     Object.entries(cellsOf(row.after ?? {})).flatMap(([column, value]) => {
@@ -181,11 +188,13 @@ export function doubledColumns(now: readonly [Booking, Booking], inTurn: readonl
       const next = secondInTurn.rows.flatMap((one) => cellIn(one) || []);
       const differsInTurn = holders(firstInTurn).length > 0 && next.length > 0 && !next.includes(value);
       if (!isTwice || !differsInTurn || isStillOffered(value, second, secondInTurn)) return [];
-      // A number that neither leaves a list nor counts up may be a price.
+      // A number that neither leaves a list nor counts up may be a price. An id counts up too, but many rows may refer to
+      // one object, as two payments do to one cart.
+      const isReference = /(^|_)id$/.test(nameOf(column)) || row.table.types?.[column] === "id";
+      if (isReference && isOneUser && now.some((one) => one.hasCreated(value))) return [];
       const isUsedUp =
-        !isNumeric(value) ||
         second.choices.some(({ chosen, offered }) => chosen === value && offered.includes(value)) ||
-        next.some((one) => Number(one) === Number(value) + 1);
+        (!isReference && (!isNumeric(value) || next.some((one) => Number(one) === Number(value) + 1)));
       const isHandedOut = second.wasGiven(value) && isUsedUp && !SEEN.test(nameOf(column));
       return { site: `${row.place}.${column}`, isHandedOut };
     }),

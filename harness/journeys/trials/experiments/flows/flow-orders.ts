@@ -127,11 +127,11 @@ function bookersIn({ route, orders, ownColumns }: ReadyFlows, order: Order, leew
   });
 }
 
-function doubledIn({ route, orders }: ReadyFlows, interleaved: Order) {
+function doubledIn({ route, orders, second }: ReadyFlows, interleaved: Order) {
   const [one, other, oneInTurn, otherInTurn] = [...interleaved, ...orders.second].map(({ booking }) => booking);
   if (!one || !other || !oneInTurn || !otherInTurn) return [];
   // A random value may be equal by chance.
-  return doubledColumns([one, other], [oneInTurn, otherInTurn]).filter(
+  return doubledColumns([one, other], [oneInTurn, otherInTurn], second.renews === "nothing").filter(
     ({ site, isHandedOut }) => isHandedOut || !(site in route.comparison.varying),
   );
 }

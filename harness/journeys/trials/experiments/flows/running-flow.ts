@@ -102,6 +102,10 @@ export class RunningFlow {
       rows: this.#effectsOf(last),
       sent: this.exchanges.flatMap(({ request }) => slotsIn(request)),
       wasGiven: (value) => this.#client.wasGiven(value),
+      hasCreated: (id) =>
+        this.exchanges
+          .flatMap((one) => (one === last ? [] : writtenRows(one)))
+          .some(({ before, after, table }) => !before && table.key.some((column) => after?.[column] === id)),
       choices: this.#client.choicesOf(this.#route.request),
       rowAt: ({ place, id }) => tablesIn(last.settled).get(place)?.rows.get(id),
     };
