@@ -22,7 +22,7 @@ test("a failure stays open until its replay passes, and its files stay after tha
   await writeFile(join(directory, "target.yaml"), described.replace(/exec node \S+/, "exec node server.mjs"));
   await serve("zoo/check-then-act");
   const found = await idemproof(["run", "target.yaml", "--quick", "--only", "orders-of-equal-requests"], { directory });
-  expect(found.stdout).toContain("replay reports/latest/report.json at-most-one-effect.1");
+  expect(found.stdout).toContain("page      reports/latest/report.html#at-most-one-effect.1");
   await rm(join(directory, "reports"), { recursive: true });
   const again = ["again", "--times", "1"];
   const failed = await idemproof(again, { directory });

@@ -37,7 +37,7 @@ describe.concurrent.each([{ NAMES: "yes" }, { NAMES: "no" }])(
     test("a job that starts over after a failed mail fails, and is not called a payment", async () => {
       const { code, text, reports } = await tested(FAILED_CALLS, { ...env, DEFECT: "starts-over" });
       expect(code, text).toBe(1);
-      expect(text).toContain("Record each call that has succeeded");
+      expect(text).toContain("record each call that has succeeded");
       expect(text).not.toMatch(/payment|charge/i);
       expect((await idemproof(["check", join(reports, "history.ndjson")])).code).toBe(1);
     });

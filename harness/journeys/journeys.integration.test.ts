@@ -114,7 +114,7 @@ test("keys in memory are tested with a restart before each play, and fail on the
   const { code, output, routes } = await forgetful(`await post("/orders", {}, { "idempotency-key": "k-1" });`);
   expect(code, output).toBe(1);
   expect(await routes()).toEqual({ "POST /orders": "fail" });
-  expect(output).toContain("Keep the keys where every process sees them");
+  expect(output).toContain("keep the keys where every process sees them");
   expect(output).not.toContain("start.replicas");
 });
 

@@ -64,7 +64,7 @@ test("a history of format 1 is still judged", async () => {
   const history = join(PROJECT, "harness/dev/testing/fixtures/format-1/client/history.ndjson");
   expect(await idemproof(["check", history])).toMatchObject({
     code: 1,
-    stdout: expect.stringContaining("the client sent the operation again with a new key"),
+    stdout: expect.stringContaining("✗ one-key-per-operation"),
   });
 });
 

@@ -59,8 +59,7 @@ function weightOf(deed: Deed, texts: ReadonlySet<string>, { violation, requests,
     isOfKey(deed) && new Set(requests.map(({ attempt }) => attempt.key)).size < Math.max(2, requests.length),
     // If only a response is wrong, any effect may explain it.
     isChange(deed) && places.includes(RESPONSE),
-    // Without a blamed step, the reader must look for the check that has failed.
-    violation.advice === undefined && isStatement(deed) && deed.step.reads.some((table) => tables.includes(table)),
+    isStatement(deed) && deed.step.reads.some((table) => tables.includes(table)),
   ];
   return traits.includes(true) ? traits.indexOf(true) + 1 : Infinity;
 }

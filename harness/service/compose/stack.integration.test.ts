@@ -79,7 +79,7 @@ test("the example with one wrong line fails an interleaving", LONG, async () => 
   await edit("server.mjs", "claim.rowCount === 1", "claim.rowCount <= 1");
   const { code, stdout, stderr } = await idemproof(runIn(folder, "--only", "orders-of-equal-requests"));
   expect(code, `${stderr}${stdout}`).toBe(1);
-  expect(stdout).toMatch(/^✗ POST \/orders: One order was created/m);
+  expect(stdout).toMatch(/✗ at-most-one-effect/);
 });
 
 const SERVER = `const fs = require("fs");

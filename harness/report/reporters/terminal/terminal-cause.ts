@@ -43,7 +43,9 @@ export interface CauseOptions {
 }
 
 export function causeLines(cause: ToldCause, options: CauseOptions, colors: Colors): readonly string[] {
-  const { hasAllCommands: isVerbose, width = LINE_CHARACTERS_MAX } = options;
+  const isVerbose = options.hasAllCommands;
+  // Verbose output is for searching, so its sentences stay on one line.
+  const width = isVerbose ? Infinity : (options.width ?? LINE_CHARACTERS_MAX);
   const shown = shownFailure(cause);
   const wrapped = (lines: readonly Line[]) => lines.flatMap(([label, text]) => hanging(labelOf(label), text, width));
   const paint = { mark: colors.red, fault: colors.yellow, dim: colors.dim };

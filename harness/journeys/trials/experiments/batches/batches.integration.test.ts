@@ -29,7 +29,7 @@ test("a batch that doubles or loses an item fails in each form", LIMIT, async ()
   expect(output).toMatch(/POST \/keyed: .*an item that a batch lists twice took effect again/);
   expect(output).toMatch(/POST \/signed: .*a batch with a known item lost the work of its new item/);
   expect(output).toMatch(/POST \/bills: .*an item that a batch lists twice took effect again/);
-  expect(output).toContain("Decide for each item of a batch whether it is new");
+  expect(output).toContain("decide for each item of a batch whether it is new");
 });
 
 test("correct batches pass, and the lines of an order, a cart, or a PUT may come twice", LIMIT, async () => {
