@@ -10,6 +10,7 @@ const serve = async ({ method }, response) => response.end(String(method === "PO
 pool.query("create table if not exists payments (amount int)").then(() => require("http").createServer(serve).listen(process.env.PORT, "127.0.0.1"));
 //# sourceMappingURL=server.map`;
 
+// The value is split, because a history also has the lines of code around a failure.
 const PYTHON_SERVER = `import http.server, os, sqlite3
 db = sqlite3.connect(os.environ["FILE"])
 db.execute("create table if not exists payments (amount int, card text)")
@@ -18,7 +19,7 @@ class Handler(http.server.BaseHTTPRequestHandler):
         self.send_response(200); self.end_headers()
     def do_POST(self):
         with db:
-            db.execute("select * from payments where card = 'hidden-' || ?", ["card"]).fetchall()
+            db.execute("select * from payments where card = 'hid" "den-' || ?", ["card"]).fetchall()
             db.execute("insert into payments values (5, null)")
         self.do_GET()
 http.server.HTTPServer(("127.0.0.1", int(os.environ["PORT"])), Handler).serve_forever()`;
