@@ -30,7 +30,6 @@ import type { KnownFile } from "../../report/known-file.ts";
 import { withRenames } from "../../report/known-renames.ts";
 import { isNewOnRoute } from "../../report/known-routes.ts";
 import { entriesOf, unknownIn } from "../../report/known-trials.ts";
-import { failedTrialText } from "../../report/reported-route.ts";
 import { followsFromRace } from "../../report/same-race.ts";
 import { type CertainFrom, certainFrom } from "./certain-violations.ts";
 import type { RunWatch } from "./journey-engine.ts";
@@ -170,8 +169,8 @@ export class FailureWatch implements RunWatch {
         if (isTold || !isNewOnRoute(found, withRenames(known, [today]).files, others)) continue;
         this.#failed.add(route.name);
         if (route.disturbance !== "fault") this.#scripted.add(route.name);
-        // Later trials may change the headline of the route, so name only what is settled.
-        this.#progress.failure?.(failedTrialText(route));
+        // Later trials may change the headline of the route, so name only the route.
+        this.#progress.failure?.(route.name);
         if (bail) this.#bail.abort();
       }
     }

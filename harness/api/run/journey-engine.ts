@@ -24,7 +24,10 @@ import {
 import { playAs } from "../../operations/run/scenario-runner.ts";
 import type { Again, Stage } from "../../operations/run/stage.ts";
 import type { ScenarioContext } from "../../service/run-context.ts";
+import { isVerbose } from "../terminal/verbose.ts";
 import type { StartedService } from "./started-service.ts";
+
+const RECORDING = "recording";
 
 /** Watches both engines. */
 export interface RunWatch extends ScenarioWatch {
@@ -108,21 +111,22 @@ async function loadSuiteLinker() {
   return (await import("../../journeys/recordings/suite/suite-linker.ts")).suiteLinker;
 }
 
-/** Counts the progress in scorecard cells where `progress` can show them. */
+/** Counts the finished routes where `progress` can show them. Only `--verbose` names the phases of the trials. */
 function beginProgress({ title }: Scenario, progress: Progress): Pick<RouteWatch, "tell" | "countWith"> {
   if (progress.cells === undefined) {
     progress.phase?.("scenarios");
     progress.scenario(1, 1, title);
     return { tell: (text) => progress.scenario(1, 1, `${title}: ${text}`) };
   }
-  progress.phase?.("recording");
-  let count = (): CellCount => ({ done: 0, left: 0 });
+  progress.phase?.(RECORDING);
+  let count = (): CellCount => ({ done: 0, left: 0, routes: { done: 0, all: 0 } });
   return {
     tell(text, phase) {
       if (phase !== undefined) progress.phase?.(phase);
       const cells = count();
-      if (cells.done + cells.left === 0) progress.step(text);
-      else progress.cells?.(cells, text);
+      const isShown = phase === undefined || phase === RECORDING || isVerbose();
+      if (cells.routes.all > 0) progress.cells?.(cells, isShown ? text : "");
+      else progress.step(isShown ? text : "finding the requests that write");
     },
     countWith(given) {
       count = given;

@@ -51,7 +51,7 @@ function barOn(stream: Stream): ShownProgress {
   return {
     step: (text, withinMs) => show(countdown(text, withinMs), withinMs !== undefined),
     scenario: (number, of, title) => show(() => `${barOf((number - 1) / of)} ${number}/${of} ${title}`),
-    cells: (count, text) => show(() => `${barOf(shareOf(count))} ${cellsText(count)}: ${text}`),
+    cells: (count, text) => show(() => `${barOf(shareOf(count))} ${cellsText(count, text)}`),
     waiting: (text) => {
       if (text !== drawn) show(() => text);
     },
@@ -98,7 +98,7 @@ function heartbeat(print: (text: string) => void, everyMs: number, printsAll: bo
     },
     cells: (count, text) => {
       const part = Math.floor(shareOf(count) * PARTS);
-      note(() => `[${cellsText(count)}] ${text}`, part !== lastPart);
+      note(() => `${Math.floor(100 * shareOf(count))} %, ${cellsText(count, text)}`, part !== lastPart);
       lastPart = part;
     },
     waiting: (text) => {
@@ -131,9 +131,9 @@ function shareOf({ done, left }: CellCount): number {
   return done / (done + left);
 }
 
-function cellsText({ done, left, leftMs = 0 }: CellCount): string {
+function cellsText({ routes: { done, all }, leftMs = 0 }: CellCount, text: string): string {
   const time = leftMs < 90_000 ? `${10 * Math.ceil(leftMs / 10_000)} s` : `${Math.round(leftMs / 60_000)} min`;
-  return `${counted(done, "cell")} done, ${left} left${leftMs > 0 ? `, about ${time}` : ""}`;
+  return `${done} of ${counted(all, "route")} done${leftMs > 0 ? `, about ${time} left` : ""}${text && `: ${text}`}`;
 }
 
 function barOf(share: number): string {

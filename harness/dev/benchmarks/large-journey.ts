@@ -49,7 +49,7 @@ async function timedRun(project: string) {
   for (const stream of [child.stdout, child.stderr])
     stream.on("data", (text) => {
       output += text;
-      if (races === 0 && output.includes("] errors: ")) races = seconds();
+      if (races === 0 && output.includes(": errors: ")) races = seconds();
     });
   const [code] = await once(child, "close");
   assert.equal(code, 0, output);

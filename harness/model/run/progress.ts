@@ -2,6 +2,8 @@
 export interface CellCount {
   readonly done: number;
   readonly left: number;
+  /** The routes, and those of them that have no cell left. Users see only this count. */
+  readonly routes: { readonly done: number; readonly all: number };
   /** An estimate of the remaining time. 0 or absent if there is none yet. */
   readonly leftMs?: number;
 }
@@ -11,7 +13,7 @@ export interface Progress {
   /** Announces a step. `withinMs` is its maximum duration, if known. */
   step(text: string, withinMs?: number): void;
   scenario(number: number, of: number, title: string): void;
-  /** Reports the progress of a journey. It replaces `scenario` there. */
+  /** Reports the progress of a journey. It replaces `scenario` there. `text` may be empty. */
   cells?(count: CellCount, text: string): void;
   /** Starts a named phase of the run. Elapsed time is attributed to that phase from now on. */
   phase?(title: string): void;

@@ -90,11 +90,7 @@ export class MigrationCache {
       await this.#sayWhyAgain();
       return null;
     }
-    this.#options.onStep(`restoring the result of the migration from ${archive}`);
-    if (this.#inputs === undefined)
-      sayOnce(
-        `the migration is reused, because what it read is unchanged. To run it again, delete ${dirname(archive)}`,
-      );
+    this.#options.onStep(`the migration is reused. To run it again, delete ${dirname(archive)}`);
     return folder;
   }
 
@@ -126,7 +122,9 @@ export class MigrationCache {
           ? "a file or a package that it uses has changed"
           : "a key of `start` or the date has changed";
     const advice = this.#scope === undefined ? "" : ". With start.migrate.inputs, only the files that you name count";
-    if (await hasArchives(dirname(note))) sayOnce(`the migration runs again, because ${reason}${advice}`);
+    // A changed file is the usual reason, and needs no action.
+    const say = this.#changedVariable !== undefined || advice ? sayOnce : this.#options.onStep;
+    if (await hasArchives(dirname(note))) say(`the migration runs again, because ${reason}${advice}`);
   }
 
   get #isWanted(): boolean {

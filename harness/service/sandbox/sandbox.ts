@@ -149,12 +149,11 @@ async function protectionOf(
   }
   reaper.onBlock = (block) => noteBlock(target, block);
   const gaps = [
-    ...(target.file.start?.install === undefined ? [] : ["start.install"]),
     ...(usesGivenServer(options) ? ["other databases on a server that you gave to this run"] : []),
     ...proof.gaps,
-    "UDP",
   ];
-  sayOnce(`the sandbox is on. It does not cover ${LIST.format(gaps)}`, gaps);
+  // No sandbox covers `start.install` or UDP. Only the gaps of this machine and this command are news.
+  if (gaps.length > 0) sayOnce(`the sandbox is on. It does not cover ${LIST.format(gaps)}`, gaps);
   return {
     confine: proof.confine,
     notes: problem === null ? [] : [`the sandbox of this machine is incomplete: ${problem}`],

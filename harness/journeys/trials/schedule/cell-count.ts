@@ -15,16 +15,18 @@ export function cellCountOf({ listed, begun, agenda }: JourneyRun): CellCount {
   const isTested = ({ run }: JourneyRoute) => run.facts.answer !== "untested" && !agenda.unrecoverable.has(run.name);
   const tested = listed.filter(isTested);
   const rows = [...grouped(tested, ({ request }) => request.route).values()];
-  const left = rows.flatMap((row) =>
+  const open = rows.map((row) =>
     SITUATION_IDS.filter((situation) =>
       row
         .map(({ run }) => agenda.listOf(run.name))
         .some((list) => list.openIn(situation).some((one) => list.needs(one))),
     ),
-  ).length;
+  );
+  const left = open.flat().length;
+  const routes = { done: open.filter(({ length }) => length === 0).length, all: rows.length };
   const sharedMs = begun.filter(isTested).reduce((sum, route) => sum + leftMsOf(agenda, route), 0);
   const leftMs = sharedMs && Math.max(sharedMs, ...tested.map(({ run }) => Math.round(agenda.chainMsOf(run.name))));
-  return { done: rows.length * SITUATION_IDS.length - left, left, leftMs };
+  return { done: rows.length * SITUATION_IDS.length - left, left, routes, leftMs };
 }
 
 /** Estimates how long the remaining trials of a route take. 0 before the first trial of the run. */
