@@ -26,7 +26,7 @@ test("a likely defect leads with its trace, and one command accepts the repeats 
   const { directory, exits } = await project("/deposits,/fees,/vouchers/9/redeem", {}, snapshot);
   const run = [...RUN, "retry-after-answer,duplicates-at-once"];
   expect(await exits(3, ...run)).toMatch(
-    /redeem runs again.*this sets vouchers.status.*has its effect again.*repair: .*without the work\.\n.*on 2 routes.*check reports.latest --accept-repeats/s,
+    /redeem runs again.*this sets vouchers.status.*has its effect again.*repair: .*without the work\.\n.*on 2 routes.*accept 2 later/s,
   );
   expect(await exits(3, "check", "reports/latest", "--accept-repeats")).toContain("not accepted: POST /vouchers");
   await exits(0, "check", "reports/latest", "--accept-all-repeats");

@@ -65,7 +65,7 @@ async function failedProject() {
   };
   const { code, output } = await inMode("key-last", ...RUN);
   expect(code, output).toBe(1);
-  expect(output).toMatch(/^to check a repair: .* again$/m);
+  expect(output).toMatch(/^ +check +.* again$/m);
   return inMode;
 }
 

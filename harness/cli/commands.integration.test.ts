@@ -20,7 +20,7 @@ afterAll(() => rm(directory, { recursive: true, force: true }));
 test("a run of the reference passes, with progress on stderr and the summary last on stdout", () => {
   expect(ran.code).toBe(0);
   expect(ran.stderr).toContain("[1/2]");
-  expect(ran.stdout).toMatch(/PASS {2}\d+ checks hold, 0 violated/);
+  expect(ran.stdout).toMatch(/\d+ checks hold, 0 violated.*^PASS {2}\d+ routes?: /ms);
   expect(ran.stdout.trimEnd().split("\n").slice(-2).join("\n")).toMatch(/^reports in .*\nPASS /);
 });
 

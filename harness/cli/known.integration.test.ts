@@ -43,15 +43,15 @@ test("after `known --save`, the same failure passes, and another one with the sa
     idemproof(["run", "target.yaml", "--quick", ...more], { directory, env: { COMPARES } });
 
   const first = await run("waiter");
-  expect(first.stdout, first.stderr).toMatch(/^to accept these failures .* known --save$/m);
+  expect(first.stdout, first.stderr).toMatch(/^to repair a failure later.* accept 1 known$/m);
   expect((await command("known", "--save")).stdout).toContain("POST /tips with its key with another amount");
   expect(await readFile(join(directory, "target.yaml"), "utf8")).toContain(`${TARGET}known: known.json`);
   const accepted = await command("check", "reports/latest");
-  expect([accepted.code, accepted.stdout]).toEqual([0, expect.stringContaining("; no new failure, 1 known")]);
+  expect([accepted.code, accepted.stdout]).toEqual([0, expect.stringContaining(": 1 known to fail")]);
 
   const worse = await run("none", "--bail");
   expect([worse.code, worse.stdout]).toEqual([1, expect.stringMatching(/^new: .* another waiter/m)]);
-  expect(worse.stdout).not.toMatch(/^new: .* another amount|known --save/m);
+  expect(worse.stdout).not.toMatch(/^new: .* another amount|accept 1 known/m);
 
   await rm(join(directory, "known.json"));
   expect(await run("waiter")).toMatchObject({ code: 2, stderr: expect.stringContaining("Restore the file") });

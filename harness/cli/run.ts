@@ -19,7 +19,7 @@ import { addSizeOptions, folderPath, TARGET_HELP } from "./options/options.ts";
 import { addShardOptions } from "./options/shard.ts";
 import { addUrlOptions } from "./options/url-options.ts";
 import { keylessNotice } from "./output/keyless-notice.ts";
-import { againNotice, knownNotice } from "./output/known-notice.ts";
+import { againCommandOf, knownNotice } from "./output/known-notice.ts";
 import { outlineText } from "./output/outline-text.ts";
 import { showVerdict } from "./output/verdict.ts";
 import { forUpdate, updateRoutes } from "./update-routes.ts";
@@ -107,9 +107,8 @@ export async function runAndPrint(
         json,
         directory: resolve(options.reportDir),
         isNarrowed,
-        notice: [notice, ofLimit, againNotice(whole), knownNotice(parts[0], whole, options.reportDir)]
-          .filter(Boolean)
-          .join("\n"),
+        again: againCommandOf(whole),
+        notice: [notice, ofLimit, knownNotice(parts[0], whole)].filter(Boolean).join("\n"),
         open: options.open,
       });
     },

@@ -227,17 +227,21 @@ test("a known failure that cannot be confirmed passes, unless more is wrong or u
   ]);
 });
 
-test("every view begins with what is new, fixed, and newly untested, and known cells keep their mark", () => {
+test("every view says what is new, fixed, and newly untested, and known cells keep their mark", () => {
   const gate = gateOf(
     [played(DUPLICATE), played(PAYLOAD), right(ERROR), right(USER)],
     [played(DUPLICATE), right(PAYLOAD), played(ERROR)],
   );
-  const changes = /new: POST \/pay with an error.*fixed: .*another amount.*newly untested: POST \/pay \(user\)/is;
   const page = htmlReport(gate, []).replace(/.*<main>/s, "");
-  for (const view of [briefReport(gate, { color: false, callerHeaders: {} }), markdownReport(gate), page]) {
-    expect(view.slice(0, 500)).toMatch(changes);
+  for (const view of [markdownReport(gate), page]) {
+    expect(view.slice(0, 700)).toMatch(
+      /POST \/pay: the user.*fixed: .*another amount.*newly untested: POST \/pay \(user\)/is,
+    );
     expect(view).toContain("1 new failure, 1 known failure");
   }
+  expect(briefReport(gate, { color: false, callerHeaders: {} })).toMatch(
+    /fixed: .*another amount.*\nnewly untested: POST \/pay \(user\).*\n! POST .*\n\n✗ POST \/pay: .*\n\nFAIL .*; 1 new failure;/,
+  );
   const marks = scorecardOf(gate).rows[0]?.cells.map(({ title, mark }) => [title, mark]) ?? [];
   expect(Object.fromEntries(marks)).toMatchObject({ "at once": "known", errors: "fail" });
 });

@@ -27,7 +27,7 @@ test.each(["limit", "undecided"] as const)('no format says "none found" beside a
   const report = reportWith({ user });
   for (const view of [textOf(report), markdownReport(report), htmlReport(report, []), junitReport(report)]) {
     expect(view).not.toContain("none found");
-    expect(view).toContain("none in the trials that ran; not covered: user");
+    expect(view).toContain("none in the trials that ran; not tested: user");
   }
   expect(textOf(report)).toContain("– wrong responses");
   expect(report.summary?.["wrong-answer"].state).toBe("partial");
@@ -36,7 +36,7 @@ test.each(["limit", "undecided"] as const)('no format says "none found" beside a
 
 test("a dash narrows only the harms that its column can show, and an impossible cell narrows none", () => {
   const text = textOf(reportWith({ crash: "limit", user: "impossible" }));
-  expect(text).toMatch(/✓ duplicate effects +none in the trials that ran; not covered: crash$/m);
+  expect(text).toMatch(/✓ duplicate effects +none in the trials that ran; not tested: crash$/m);
   expect(text).toMatch(/✓ wrong responses +none found$/m);
 });
 
@@ -47,5 +47,5 @@ test("a query that was never varied is named, and so are routes without a reques
     scenarios: scenarios.map((one) => ({ ...one, id: "same-key-other-query", verdict: "skip" })),
     routes: [...routes, { route: "PUT /cart", result: "skip", operations: [] }],
   });
-  expect(text).toMatch(/wrong responses .*not covered: another query, some routes$/m);
+  expect(text).toMatch(/wrong responses .*not tested: another query, some routes$/m);
 });

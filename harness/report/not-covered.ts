@@ -39,7 +39,7 @@ export function notCovered(report: Report, harm?: Harm): readonly string[] {
  * the run has looked, such as `in the responses`.
  */
 export function noneFound(open: readonly string[], where?: string): string {
-  if (open.length > 0) return `none ${where ?? IN_TRIALS}; not covered: ${open.join(", ")}`;
+  if (open.length > 0) return `none ${where ?? IN_TRIALS}; not tested: ${open.join(", ")}`;
   return where === undefined ? "none found" : `none found ${where}`;
 }
 

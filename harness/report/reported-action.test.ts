@@ -122,7 +122,7 @@ test.each(Object.keys(CAUSES))("no format speaks of a client's key or of a contr
 test("a pass has no row for the harms of keys, and names the checks that it could add", async () => {
   const { brief } = await judged("guarded");
   expect(brief).not.toContain("not checked");
-  expect(brief).toMatch(/not tested: .* rules: .*\n.* race: .*\n.* idemproof load .*\nPASS {2}1 check holds,/);
+  expect(brief).toMatch(/Not tested\n(.*\n)*.* rules: .*\n.* race: .*\n.* idemproof load .*\n\nPASS {2}1 route/);
 });
 
 test('an untrue "done" cannot be permitted by ignoring a column', async () => {
@@ -149,12 +149,13 @@ test("no read is marked if several could be the check", async () => {
 });
 
 test("the written tables come first among the watched ones", async () => {
-  expect((await judged("many-reads")).brief).toMatch(/Watched the tables oscar_accounts_/m);
+  expect((await judged("many-reads")).brief).toMatch(/watched the tables oscar_accounts_/m);
 });
 
 test("an open question does not keep a rule from holding, but an early end does", async () => {
-  expect((await judged("deposit")).brief).toMatch(/broken rules +none found: 1 rule held/);
-  expect((await judged("mistyped")).brief).toMatch(/broken rules +not decided: the run ended early/);
+  const verbose = async (name: string) => judged(name).then(({ report, options }) => terminalReport(report, options));
+  expect(await verbose("deposit")).toMatch(/broken rules +none found: 1 rule held/);
+  expect(await verbose("mistyped")).toMatch(/broken rules +not decided: the run ended early/);
 });
 
 test("a command that cannot start is not blamed on the database", async () => {

@@ -7,19 +7,13 @@ import { htmlReport } from "./reporters/html/report-page.tsx";
 import { markdownReport, markdownSummary } from "./reporters/markdown/markdown.ts";
 import { stateLines } from "./reporters/state-lines.ts";
 import { terminalReport } from "./reporters/terminal/terminal.ts";
-import { briefReport } from "./reporters/terminal/terminal-brief.ts";
 
 const PLAIN = { color: false, callerHeaders: {} };
 const COUPONS = objectOf("coupons", [
   { after: [], values: [], steps: [stepOf("redeem", { to: 1 })] },
   { after: ["redeem"], values: [], steps: [] },
 ]);
-const textsOf = (report: Report) => [
-  briefReport(report, PLAIN),
-  terminalReport(report, PLAIN),
-  markdownReport(report),
-  markdownSummary(report),
-];
+const textsOf = (report: Report) => [terminalReport(report, PLAIN), markdownReport(report), markdownSummary(report)];
 
 test("the copies of an object become one, with the worst mark, before the other objects", () => {
   const copies = (["new", "failed", "asked"] as const).map((mark) => orderStates({ mark }));
@@ -42,21 +36,21 @@ test("two journeys keep their own objects, also in a later part of a target file
   const report = reportOfRoutes(["web", "app"].map((journey) => ({ journey, route: "POST /a", objects: [COUPONS] })));
   const first = { name: "operations", folder: "", report: reportOfRoutes([{ route: "POST /b" }]) } as const;
   const whole = joinedReport([first, { name: "journeys", folder: "journeys", report }], "");
-  expect(stateLines(whole)).toEqual(["states: coupons (web) 2, coupons (app) 2"]);
+  expect(stateLines(whole)).toEqual(["explored 2 states of coupons (web), 2 states of coupons (app)"]);
 });
 
-test("each text has one line about states, and none without objects", () => {
+test("each full text has one line about states, and none without objects", () => {
   for (const text of textsOf(reportOfObjects(COUPONS, orderStates())))
-    expect(text.match(/states:.*/g)).toEqual(["states: orders 9, coupons 2"]);
+    expect(text.match(/explored .*/g)).toEqual(["explored 9 states of orders, 2 states of coupons"]);
   const without = reportOfRoutes([{ route: "POST /a" }]);
   expect(without).not.toHaveProperty("objects");
-  for (const text of [...textsOf(without), htmlReport(without, [])]) expect(text).not.toMatch(/states:|#states/);
+  for (const text of [...textsOf(without), htmlReport(without, [])]) expect(text).not.toMatch(/explored \d|#states/);
 });
 
 test("the line names a bound among many objects, and how to extend the snapshot", () => {
   const larger = [..."abcd"].map((name) => tangledStates(name, 3));
   expect(stateLines(reportOfObjects(...larger, { ...COUPONS, bound: "2 states", isUnsaved: true }))).toEqual([
-    "states: coupons 2 (stopped at 2 states), a 3, b 3, c 3, and 1 more; --update-routes extends the snapshot",
+    "explored 2 states of coupons (the limit is 2 states), 3 states of a, 3 states of b, 3 states of c, and 1 more; --update-routes extends the snapshot",
   ]);
 });
 
@@ -69,7 +63,7 @@ test("the first differences that fail nothing follow the line, and the page has 
     "  orders, not fully checked: b",
     "  report.html has 2 more differences from the snapshot",
   ]);
-  expect(markdownReport(report)).toContain("- states: orders 9\n  - orders, after");
+  expect(markdownReport(report)).toContain("- explored 9 states of orders\n  - orders, after");
   expect(htmlReport(report, [])).toContain("not fully checked: d");
 });
 

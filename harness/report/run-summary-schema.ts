@@ -9,7 +9,10 @@ import { selectionSchema } from "../model/target/selection.ts";
 import { stepAtFault } from "./reported-route.ts";
 import { reportedSource } from "./reported-trace.ts";
 
+const number = z.int().optional().describe("From 1: new failures, and then questions. `idemproof accept` takes it");
+
 const reportedFinding = z.object({
+  number,
   id: z.string().describe("The same in each run that blames the same statements"),
   state: z.enum(["new", "known", "fixed"]).describe("`known`: the user has accepted it, or the merge base has it too"),
   headline: z.string(),
@@ -53,6 +56,7 @@ export const runSummarySchema = z.object({
   findings: z.array(reportedFinding).describe("A run lists new ones first, and the worst first among them"),
   questions: z.array(
     z.object({
+      number,
       text: z.string(),
       answers: z
         .array(z.object({ when: z.string(), line: z.string() }))

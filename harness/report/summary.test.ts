@@ -17,12 +17,14 @@ import type { Report } from "./report.ts";
 import { htmlReport } from "./reporters/html/report-page.tsx";
 import { junitReport } from "./reporters/junit.ts";
 import { markdownReport } from "./reporters/markdown/markdown.ts";
+import { terminalReport } from "./reporters/terminal/terminal.ts";
 import { briefReport } from "./reporters/terminal/terminal-brief.ts";
 
 const REPLAY = answer(201, { id: 1 }, { "idempotency-replayed": "true" });
 
 const judged = (sketch: HistorySketch): Judgement => judge(historyOf(sketch.events()), invariants);
 const printed = (report: Report): string => briefReport(report, { color: false, callerHeaders: {} });
+const verbose = (report: Report): string => terminalReport(report, { color: false, callerHeaders: {} });
 const retried = (second = REPLAY): HistorySketch =>
   new HistorySketch().attempt({}, 0, 20, answer(201, { id: 1 })).attempt({}, 30, 50, second);
 
@@ -71,11 +73,11 @@ test("the exit code, the summary, the keys, every format, the matrix, and the re
 }, 120_000);
 
 test("a run that breaks only a promise says so in a line of its own", () => {
-  const text = printed(reportOf(judged(retried(answer(201, { id: 2 })).books([effect("op")]))));
+  const text = verbose(reportOf(judged(retried(answer(201, { id: 2 })).books([effect("op")]))));
   expect(text).toMatch(
     /✓ duplicate effects.*✗ broken promises +found in 1 scenario: replay-is-identical, [a-z-]+\n.*^FAIL/ms,
   );
-  expect(printed(reportOf(judged(retried().books([effect("op")]))))).not.toContain("broken promises");
+  expect(verbose(reportOf(judged(retried().books([effect("op")]))))).not.toContain("broken promises");
 });
 
 test("the retry guide does not certify a service that charged twice, also from the report of an earlier release", () => {
@@ -107,7 +109,8 @@ test("with --fail-on-limits, a documented limit is a failure in every format", (
   expect(printed(tolerated)).toMatch(/documented limit.*^PASS/ms);
   expect(junitReport(tolerated)).not.toContain("<failure");
   const report: Report = { ...tolerated, failsOnLimits: true };
-  expect(printed(report)).toMatch(/✗ duplicate effects.*--fail-on-limits is set\nFAIL/s);
+  expect(printed(report)).toMatch(/documented limit +twice.*--fail-on-limits is set\nFAIL/s);
+  expect(verbose(report)).toMatch(/✗ duplicate effects.*--fail-on-limits is set\nFAIL/s);
   expect(junitReport(report)).toMatch(/name="no duplicate effects"[^>]*>\s*<failure/);
   expect(markdownReport(report)).toMatch(/^# ❌/);
   expect(htmlReport(report, [])).toContain('class="verdict fail"');

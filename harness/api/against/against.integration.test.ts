@@ -83,7 +83,7 @@ test("an old failure and an old question do not block, and nothing of the user's
   const before = gitFilesIn(directory);
   const result = await run();
   const stdout = expect.stringMatching(
-    /^old: POST \/tips with a repeat.*\nold: a repeat of POST \/dues runs again[\s\S]*^PASS .*1 old failure/m,
+    /^old: POST \/tips: .* a repeat.*\nold: a repeat of POST \/dues runs again[\s\S]*^PASS .* with old failures/m,
   );
   expect(result).toMatchObject({ code: 0, stdout });
   expect(result.stdout + result.stderr).not.toMatch(/^(failed|question|✗)|inconclusive/m);
@@ -192,7 +192,7 @@ test("a base that lacks a route of the new test runs its own", async () => {
   write("server.cjs", harmless(brokenFees()));
   write("smoke.mjs", smokeOf(FEE, CASH));
   const lines =
-    /^new: POST \/fees.*\nnot compared: POST \/fees .*\nold: POST \/tips.*\nnote: the base ran its own test/m;
+    /^failed: POST \/fees.*\nnot compared: POST \/fees .*\nold: POST \/tips.*\nnote: the base ran its own test/m;
   expect(await run()).toMatchObject({ code: 1, stdout: expect.stringMatching(lines) });
 });
 

@@ -1,20 +1,18 @@
 /** After a failed run, tells the user how to check a repair, and how to accept the failures so that CI passes. */
 
-import { join, resolve, sep } from "node:path";
+import { join, sep } from "node:path";
 import { failingCauses } from "../../api/failures/failing-causes.ts";
 import { ownCommand } from "../../api/own-command.ts";
 import { packageRoot } from "../../api/package.ts";
-import { shownPath } from "../../api/reports/shown-path.ts";
 import type { WholeRun } from "../../api/run/whole-run.ts";
 import type { TargetPart } from "../../api/target/target-parts.ts";
-import { shellWord } from "../../core/shell-word.ts";
-import { LATEST_REPORT } from "../known.ts";
+import { acceptCommandOf } from "../../report/numbered.ts";
 
 /**
  * Returns null if the target is not the user's own file, already has known failures, or would not pass even with this
  * run's failures accepted.
  */
-export function knownNotice({ source, target }: TargetPart, { parts }: WholeRun, reportDir: string): string | null {
+export function knownNotice({ source, target }: TargetPart, { parts, report }: WholeRun): string | null {
   const reports = parts.map(({ report }) => report);
   const isOwn = source?.kind === "file" && !target.directory.startsWith(join(packageRoot, "targets") + sep);
   const isWhole = reports.every(
@@ -25,13 +23,12 @@ export function knownNotice({ source, target }: TargetPart, { parts }: WholeRun,
       !scenarios.some(({ skipKind }) => skipKind === "bail"),
   );
   if (!isOwn || !isWhole || !reports.some(({ verdict }) => verdict === "fail")) return null;
-  const report = resolve(reportDir, "report.json");
-  const argument = report === resolve(LATEST_REPORT) ? "" : ` ${shellWord(shownPath(report))}`;
-  return `to accept these failures for now, and fail only on new ones: ${ownCommand("known")} --save${argument}`;
+  const command = acceptCommandOf(report, 1, "known");
+  return command ? `to repair a failure later, accept its number: ${command}` : null;
 }
 
-/** Null unless a journey has a new failure. Other failures name their `replay` command. */
-export function againNotice({ report }: WholeRun): string | null {
+/** Undefined unless a journey has a new failure. Other failures name their `replay` command. */
+export function againCommandOf({ report }: WholeRun): string | undefined {
   const isKept = report.recipe !== null && failingCauses(report).some(({ lead, target }) => lead.route && target);
-  return isKept && !report.shard ? `to check a repair: ${ownCommand("again")}` : null;
+  return isKept && !report.shard ? ownCommand("again") : undefined;
 }

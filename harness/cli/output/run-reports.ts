@@ -3,13 +3,16 @@
  * client program.
  */
 
+import { existsSync } from "node:fs";
 import { join } from "node:path";
+import { ownCommand } from "../../api/own-command.ts";
 import { PAGE, saveReports } from "../../api/reports/save-reports.ts";
 import { shownPath } from "../../api/reports/shown-path.ts";
 import { hasColor } from "../../api/terminal/color.ts";
 import { isVerbose } from "../../api/terminal/verbose.ts";
 import { escaped } from "../../core/escaped.ts";
 import { exitCodes } from "../../core/exit.ts";
+import { shellWord } from "../../core/shell-word.ts";
 import type { Judgement } from "../../model/judging/judgement.ts";
 import { excerptsOf } from "../../operations/report/failures/make-excerpt.ts";
 import { idleShardLine, isIdleShard } from "../../report/parts/shard-report.ts";
@@ -25,7 +28,10 @@ import { costHint } from "./cost-hint.ts";
 import { writeJobSummary } from "./job-summary.ts";
 import { withNotice } from "./notice.ts";
 
-export interface Printing extends Pick<TerminalOptions, "isNarrowed" | "exitCode"> {
+/** The scorecard needs the least width, and longer lines than the most are hard to read. */
+const WIDTH = { least: 60, most: 140 };
+
+export interface Printing extends Pick<TerminalOptions, "isNarrowed" | "exitCode" | "again"> {
   readonly json?: boolean | undefined;
   /** A line to print above the verdict. */
   readonly notice?: string | null;
@@ -56,15 +62,15 @@ export function readableReport(report: Report, options: Printing & TerminalOptio
   // Only verbose output needs this line, because the brief report already shows the path of report.html.
   const folder = isVerbose() && directory !== null ? `reports in ${shownPath(directory)}` : null;
   const notices = [notice, costHint(report, options.isNarrowed), folder];
-  const usedLines = withNotice("", ...notices).split("\n").length - 1;
-  return withNotice(
-    isVerbose() ? terminalReport(report, options) : briefReport(report, options, usedLines),
-    ...notices,
-  );
+  return withNotice((isVerbose() ? terminalReport : briefReport)(report, options), ...notices);
 }
 
 export function terminalOptions(judgement: Judgement | null, directory: string | null): TerminalOptions {
+  const width = process.stdout.columns || Number(process.env["COLUMNS"]);
+  const isStored = directory !== null && existsSync(join(directory, "history.ndjson"));
   return {
+    ...(width > 0 && { width: Math.min(Math.max(width, WIDTH.least), WIDTH.most) }),
+    ...(isStored && { details: `${ownCommand("check")} ${shellWord(shownPath(directory))} --verbose` }),
     color: hasColor(),
     // `performance.now()` counts from the start of the process.
     waitedMs: performance.now(),

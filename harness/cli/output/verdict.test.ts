@@ -97,7 +97,7 @@ test("a known failure of one part is not fixed because another part lacks it", (
 });
 
 test("a tick names its parts if another part did not look, and a part without work is left out of a shard", () => {
-  expect(textOf(joined([pass], 2))).toContain("✓ duplicate effects   none in operations; not covered: ");
+  expect(textOf(joined([pass], 2))).toContain("✓ duplicate effects   none in operations; not tested: ");
   const shard = { index: 1, count: 2, id: "start" };
   const idle = { ...changed(pass, { shard, verdict: "skip" }), result: "pass" } as const;
   const endings = [idle, changed(pass, { shard }), changed(fail, { shard })].map((part) => {

@@ -17,7 +17,7 @@ import { openPage } from "./open-page.ts";
 import { exitCodeOfError, reportFailure } from "./report-failure.ts";
 import { annotate, type Printing, readableReport, terminalOptions } from "./run-reports.ts";
 
-interface Showing extends Pick<Printing, "json" | "directory" | "isNarrowed" | "notice"> {
+interface Showing extends Pick<Printing, "json" | "directory" | "isNarrowed" | "notice" | "again"> {
   readonly isExplored?: boolean;
   readonly open?: boolean | undefined;
 }

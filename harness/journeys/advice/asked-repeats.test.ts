@@ -67,8 +67,10 @@ test.each([1, 20])("%i likely defects lead, and 70 plain repeats share one table
   expect(runSummaryOf(report).questions.map(({ repeats }) => repeats?.length)).toEqual([...likely.map(() => 1), 70]);
   const [brief, pages] = [briefReport(report, PLAIN), [markdownReport(report), htmlReport(report, [])]];
   const full = [terminalReport(report, PLAIN), ...pages];
-  for (const view of [brief, ...full]) expect(view).toMatch(/sets claims.status.*on 70 routes.*--accept-repeats/s);
-  for (const view of full) expect(view.match(/one more row in payouts/g)).toHaveLength(70 + count);
+  for (const view of [brief, ...full]) expect(view).toMatch(/sets claims.status.*on 70 routes/s);
+  // Markdown begins with a list of the questions.
+  const counts = full.map((view) => view.match(/one more row in payouts/g)?.length);
+  expect(counts).toEqual([70 + count, 70 + 2 * count, 70 + count]);
   for (const page of pages) expect(page).not.toContain("/<b>");
-  expect(brief).toMatch(/… \d+ more routes/);
+  if (count === 1) expect(brief).toMatch(/… \d+ more routes/);
 });

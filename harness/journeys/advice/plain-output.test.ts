@@ -60,10 +60,8 @@ test("the last line of a journey counts routes and failures", () => {
   const report = reportOfRoutes([TWICE]);
   const known = comparedWith(report, [knownFileOf([report])]);
   const lastLineOf = (one: typeof report) => briefReport(one, PLAIN).trim().split("\n").at(-1);
-  expect(lastLineOf(report)).toMatch(/^FAIL {2}1 route: 1 failed; 1 failure; 2 attempts in [\d.]+ s$/);
-  expect(lastLineOf({ ...report, known })).toMatch(
-    /^PASS {2}1 route: 1 known to fail; no new failure, 1 known failure; /,
-  );
+  expect(lastLineOf(report)).toMatch(/^FAIL {2}1 route: 1 failed; 1 failure; 1 trial in [\d.]+ s$/);
+  expect(lastLineOf({ ...report, known })).toMatch(/^PASS {2}1 route: 1 known to fail; 1 trial /);
 });
 
 test("a failure offers one command, and --verbose the others", () => {

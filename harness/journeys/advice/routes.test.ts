@@ -30,8 +30,8 @@ test("the requests of one route share a row with the worst result, and untested 
     "inconclusive PUT /cart",
     "skip POST /refunds",
   ]);
+  expect(briefReport(report, PLAIN)).toMatch(/\/ship.*\/cart(?=.*a clean play got 401).*\/refunds/s);
   for (const view of [
-    briefReport(report, PLAIN),
     terminalReport(report, PLAIN),
     markdownReport(report),
     junitReport(report),
@@ -40,12 +40,12 @@ test("the requests of one route share a row with the worst result, and untested 
     expect(view).toMatch(/\/ship.*same response.*\/cart(?=.*a clean play got 401).*\/refunds/s);
 });
 
-test("a pass shows its first five server errors, and --verbose has the other notes", () => {
+test("a pass shows its first three server errors, and --verbose has the other notes", () => {
   const report = reportOfRoutes(
     Array.from({ length: 14 }, (_, index) => ({ route: `POST /r${index}`, statuses: [201, 500], trial: RACE.trial })),
   );
   const brief = briefReport(report, PLAIN);
-  expect(brief).toMatch(/--verbose has 9 more notes\n(note: .*\n){5}report: .*\nPASS /);
+  expect(brief).toMatch(/\n\n(note: .*\n){3}… 11 more notes: see --verbose\n\n/);
   expect(terminalReport(report, PLAIN).match(/^note: .*gets 500/gm)).toHaveLength(14);
   expect(report.watched?.omitted.join()).not.toContain("500");
 });
@@ -223,9 +223,9 @@ test("a server error in a race is the first note", () => {
     expect(/note: .*/.exec(view)?.[0]).toContain("gets 500");
 });
 
-test("a trial that was not reached has a footnote, and --verbose lists all", () => {
+test("a trial that was not reached has its reason listed, and --verbose lists all", () => {
   const report = reportOfRoutes([{ ...PAY, missedTrials: ["a kill", "a lost reply"] }]);
-  expect(briefReport(report, PLAIN)).toMatch(/^ {2}\d .*(not|never) reached/m);
+  expect(briefReport(report, PLAIN)).toMatch(/^Undecided\n.*(not|never) reached/m);
   expect(terminalReport(report, PLAIN)).toContain("not reached: a lost reply");
 });
 

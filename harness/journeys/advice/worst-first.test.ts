@@ -122,13 +122,16 @@ test("two routes that lose an update at one line are one entry, with the read of
 const lostUpdates = (length: number) =>
   Array.from({ length }, (_, index) => lostUpdate(`POST /r${index}`, index + 1, 100 + index));
 
-test("only the worst failure has its trace, and each other one has its headline, its code, and its repair", () => {
-  const brief = briefReport(reportOfRoutes(lostUpdates(3)), PLAIN);
-  expect(brief.match(/reads without a lock/g)).toHaveLength(1);
-  expect(brief).toMatch(/\n\n(✗ POST .r[12]: .*\n +code +app.js:[23]\n +repair .*stale\n){2}\nidemproof /);
+test("the three worst failures have their traces, and the last screen has a numbered line for each failure", () => {
+  const brief = briefReport(reportOfRoutes(lostUpdates(4)), PLAIN);
+  expect(brief.match(/reads without a lock/g)).toHaveLength(3);
+  const list = brief.split("\n\n").at(-2)?.split("\n").slice(0, 4);
+  expect(list).toEqual(
+    [1, 2, 3, 4].map((at) => expect.stringMatching(`^✗ POST /r${at - 1}: .*app.js:${at} +\\[${at}]$`)),
+  );
 });
 
-test("a run with 60 failures and a long trace has at most 100 lines, and keeps the harm and the question", () => {
+test("a run with 60 failures shortens a long trace, and shows each failed route and the question", () => {
   const [first, ...others] = lostUpdates(60) as [RouteSketch, ...RouteSketch[]];
   const writes = Array.from({ length: 90 }, (_, index): StatementSketch => [1, `update wallets set c${index} = ?`]);
   const given = reportOfRoutes([
@@ -141,12 +144,12 @@ test("a run with 60 failures and a long trace has at most 100 lines, and keeps t
     message: "A log?",
     choices: [{ when: "if so", line: "x" }],
   };
-  const brief = briefReport({ ...given, weakEvidence: [question] }, PLAIN, 3);
-  expect(brief.trimEnd().split("\n").length).toBeLessThanOrEqual(97);
-  expect(brief).toMatch(/reads without a lock.*\n {2}✗ +\d+ .*\n +repair .*\n✗ POST .r1: .* at app.js:2\n/s);
-  expect(brief).toMatch(
-    /\n… \d+ more failures.*\d+ more routes.*\nquestion: A log\?\n {2}if so: x\n.*FAIL .* 60 failures/s,
-  );
+  const brief = briefReport({ ...given, weakEvidence: [question] }, PLAIN);
+  const [worst = ""] = brief.split(/\n(?=✗ POST .r1)/);
+  expect(worst.split("\n").length).toBeLessThanOrEqual(36);
+  expect(worst).toMatch(/reads without a lock.*\n {2}✗ +\d+ /s);
+  expect(brief.match(/^ {2}✗ POST .r\d+ /gm)).toHaveLength(60);
+  expect(brief).toMatch(/\[60]\nquestion: A log\? +\[61]\n {2}if so: x\n\n.*FAIL .* 60 failures, 1 question;/s);
 });
 
 test("a long trace shows about 30 steps around the harm, and the page has all", () => {

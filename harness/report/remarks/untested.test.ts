@@ -18,7 +18,7 @@ test("a pass names the untested routes, and keeps its verdict and its ticks", ()
   const plain = reportOf(judge(historyOf(events), invariants));
   const report = reportOf(judge(historyOf(named), invariants));
   expect(briefReport(report, { color: false, callerHeaders: {} })).toContain(
-    "partly checked: the target file leaves POST /webhooks/mollie, POST /refunds untested\n",
+    "\n  the target file leaves POST /webhooks/mollie, POST /refunds untested\n",
   );
   expect(briefReport(plain, { color: false, callerHeaders: {} })).not.toContain("untested");
   expect([report.verdict, report.summary]).toEqual(["pass", plain.summary]);

@@ -9,12 +9,13 @@ import { sourceOf } from "./failures/failure-source.ts";
 import { defectsText, fixedGroupsOf } from "./failures/known-text.ts";
 import { shownFailure } from "./failures/shown-failure.ts";
 import { permitText, plainHeadline, type ToldCause, toldCauses } from "./failures/told-causes.ts";
+import { numberedCauses } from "./numbered-causes.ts";
 
 export function findingsOf(report: Report): ReportedFinding[] {
-  const open = toldCauses(report).filter(({ isAdvice }) => !isAdvice);
+  const open = numberedCauses(report).filter(({ isAdvice }) => !isAdvice);
   const fixed = fixedGroupsOf(report).filter(({ isPartial }) => !isPartial);
   return [
-    ...open.map(findingOf),
+    ...open.map((cause) => ({ ...(cause.number && { number: cause.number }), ...findingOf(cause) })),
     ...fixed.map(
       ({ id, defects }): ReportedFinding => ({
         id,

@@ -5,7 +5,7 @@
 
 import type { Report } from "../report.ts";
 import { traceLines } from "./failures/trace-text.ts";
-import { ACCEPT_LABEL, acceptCommand, repeatTable, shownChoices } from "./repeat-table.ts";
+import { repeatTable, shownChoices } from "./repeat-table.ts";
 
 export type Warning = NonNullable<Report["weakEvidence"]>[number];
 
@@ -34,17 +34,27 @@ export function likelyFacts({ repeat }: Warning): readonly (readonly [label: str
 }
 
 /** Formats a question with its evidence. Below it are the possible answers, as lines to add to the target file. */
-export function questionLines(question: Warning): readonly string[] {
-  return linesWith(question, evidenceLines(question));
+export function questionLines(question: Warning, number?: number): readonly string[] {
+  const facts = likelyFacts(question).map(([label, text]) => `${label}: ${text}`);
+  const details = [...facts.slice(0, 1), ...evidenceLines(question), ...facts.slice(1)];
+  return [
+    `question: ${question.message}${numberText(number)}`,
+    ...details.map((line) => `  ${line}`),
+    ...answerLines(shownChoices(question)),
+  ];
 }
 
-/**
- * Like `questionLines`, but adds the `--accept-repeats` command if that command answers the question. A short report
- * passes fewer lines of `evidence`.
- */
-export function askedLines(report: Report, question: Warning, evidence = evidenceLines(question)): readonly string[] {
-  const command = acceptCommand(report, question);
-  return [...linesWith(question, evidence), ...(command ? [`  ${ACCEPT_LABEL}: ${command}`] : [])];
+/** Ends the first line of a finding, because scripts match the start of that line. */
+export function numberText(number: number | undefined): string {
+  return number === undefined ? "" : `  [${number}]`;
+}
+
+/** Aligns the answers behind their meanings. If one is wider than the terminal, each gets a line of its own. */
+export function answerLines(answers: Warning["choices"], width = Infinity): readonly string[] {
+  const whenWidth = Math.max(0, ...answers.map(({ when }) => when.length)) + 1;
+  const aligned = answers.map(({ when, line }) => `  ${`${when}:`.padEnd(whenWidth)} ${line}`);
+  if (aligned.every(({ length }) => length <= width)) return aligned;
+  return answers.flatMap(({ when, line }) => [`  ${when}:`, `    ${line}`]);
 }
 
 /**
@@ -57,13 +67,4 @@ export function evidenceLines(question: Warning): readonly string[] {
   const rows = repeatTable(question);
   const widths = (rows[0] ?? []).map((_, at) => Math.max(...rows.map((row) => row[at]?.length ?? 0)));
   return rows.map((row) => `  ${row.map((text, at) => text.padEnd(widths[at] ?? 0)).join("  ")}`.trimEnd());
-}
-
-function linesWith(question: Warning, evidence: readonly string[]): readonly string[] {
-  const choices = shownChoices(question);
-  const width = Math.max(0, ...choices.map(({ when }) => when.length)) + 1;
-  const facts = likelyFacts(question).map(([label, text]) => `${label}: ${text}`);
-  const answers = choices.map(({ when, line }) => `${`${when}:`.padEnd(width)} ${line}`);
-  const details = [...facts.slice(0, 1), ...evidence, ...facts.slice(1), ...answers];
-  return [`question: ${question.message}`, ...details.map((line) => `  ${line}`)];
 }

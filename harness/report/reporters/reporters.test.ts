@@ -109,7 +109,7 @@ test("the summary counts inconclusive and skipped scenarios, even if every invar
   ];
   const report = { ...failed, scenarios };
   expect(terminalReport(report, { color: false, callerHeaders: {} })).toMatch(
-    /\d+ skipped; 1 of 3 scenarios inconclusive; 1 of 3 scenarios skipped; 2 attempts in /,
+    /\d+ skipped; 1 of 3 scenarios inconclusive; 1 of 3 scenarios skipped; 2 requests were sent/,
   );
   expect(markdownReport(report)).toContain("\n- 1 of 3 scenarios inconclusive: `torn`\n");
   expect(markdownReport(failed)).not.toContain("scenarios inconclusive");

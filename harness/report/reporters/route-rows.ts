@@ -1,6 +1,7 @@
 /** The result of each route in words. The scorecard and JUnit are made from these rows. */
 
 import { counted } from "../../core/counted.ts";
+import { isJourneyRun, reportsIn } from "../parts/report-parts.ts";
 import type { Report } from "../report.ts";
 import type { ReportedRoute } from "../reported-route.ts";
 import { worstOf } from "../reported-route.ts";
@@ -19,8 +20,8 @@ export interface RouteRow {
   readonly mark: RouteRow["state"];
   /** `repeat` and `reason` combined in one line. */
   readonly text: string;
-  /** What happens when the request is repeated. `short` is for a narrow table. */
-  readonly repeat: { readonly words: string; readonly short: string } | undefined;
+  /** What happens when the request is repeated. */
+  readonly repeat: string | undefined;
   readonly reason: string | undefined;
   readonly cells: NonNullable<ReportedRoute["cells"]>;
   /** The category under which the summary counts this route. */
@@ -29,12 +30,12 @@ export interface RouteRow {
 }
 
 const REPEATS = {
-  "same-response": { words: "same response", short: "same" },
-  "changes-nothing": { words: "changes nothing", short: "no-op" },
-  "other-response": { words: "another response", short: "other" },
-  refused: { words: "refused", short: "denied" },
-  "server-error": { words: "server error", short: "error" },
-  "runs-again": { words: "runs again", short: "reruns" },
+  "same-response": "same response",
+  "changes-nothing": "changes nothing",
+  "other-response": "another response",
+  refused: "refused",
+  "server-error": "server error",
+  "runs-again": "runs again",
 };
 
 const COUNTS = {
@@ -42,9 +43,7 @@ const COUNTS = {
   known: "known to fail",
   inconclusive: "undecided",
   pass: "passed",
-  "runs-again": "with a repeat that runs again",
-  "server-error": "with a server error",
-  unproved: "not proved",
+  unproved: "partly tested",
   skip: "not tested",
 };
 
@@ -63,6 +62,12 @@ export function routeRows(report: Report): readonly RouteRow[] {
     )?.problem;
     return harm ?? (report.known && broken.size > 0 ? `breaks the contract (${[...broken].join(", ")})` : undefined);
   };
+  // A route that only takes part in known failures has the same mark, whatever else fails the run.
+  const isBesideKnown = ({ route, obstacles, doubts, cells = [] }: ReportedRoute): boolean => {
+    const shared = failing.filter((one) => one.route?.partners.includes(route));
+    const isOpen = obstacles || doubts || cells.some(({ state }) => state === "undecided" || state === "fail");
+    return !isOpen && shared.length > 0 && shared.every((one) => !fresh.includes(one));
+  };
   return (report.routes ?? []).map((one) => {
     const { route, result, status = 0, notes = [], cells = [] } = one;
     // Older reports record a server error as `refused`.
@@ -72,9 +77,9 @@ export function routeRows(report: Report): readonly RouteRow[] {
     const reason = (result === "fail" && newProblemOf(route)) || one.reason;
     const state = stateOf(one, report);
     const ofRepeat = repeat && repeatInWords(repeat, status);
-    const text = [ofRepeat?.words, reason, state === "known" && "known"].filter(Boolean).join("; ") || "no failure";
-    const mark = state === "pass" && isUnsafe ? "skip" : state;
-    const ofMark = mark !== "skip" || repeat === undefined ? mark : isUnsafe ? repeat : "unproved";
+    const text = [ofRepeat, reason, state === "known" && "known"].filter(Boolean).join("; ") || "no failure";
+    const mark = (state === "pass" && isUnsafe) || (state === "inconclusive" && isBesideKnown(one)) ? "skip" : state;
+    const ofMark = mark !== "skip" || repeat === undefined ? mark : "unproved";
     const count = mark === "inconclusive" ? countOfUndecided(one, report) : ofMark;
     return { route, state, mark, count, text, repeat: ofRepeat, reason, cells, notes };
   });
@@ -99,9 +104,8 @@ function hasFailedCell({ cells = [] }: ReportedRoute): boolean {
 }
 
 function repeatInWords(repeat: keyof typeof REPEATS, status: number): RouteRow["repeat"] {
-  const { words, short } = REPEATS[repeat];
-  if (repeat !== "refused" && repeat !== "server-error") return { words, short };
-  return { words: `${words} (${status || "no response"})`, short: status >= 400 ? String(status) : short };
+  const hasStatus = repeat === "refused" || repeat === "server-error";
+  return hasStatus ? `${REPEATS[repeat]} (${status || "no response"})` : REPEATS[repeat];
 }
 
 export interface ShownRoutes {
@@ -139,12 +143,32 @@ export function testedLines(report: Report): readonly string[] {
   return report.testedRoutes === undefined ? [] : [routeCounts(report)];
 }
 
+/**
+ * The one count of a run's work. With operations, a scenario is one trial of each route that it tests. Undefined for a
+ * report without a scorecard.
+ */
+export function trialsIn(report: Report): number | undefined {
+  const counts = reportsIn(report).flatMap((part) => {
+    const cells = (part.routes ?? []).flatMap((one) => one.cells ?? []);
+    // The cells of a journey list a race under both of its routes.
+    const judged = part.invariants.find(({ id }) => id === "ends-as-clean-sequence")?.checked;
+    return cells.length > 0 || isJourneyRun(part) ? judged || cells.flatMap(({ trials }) => trials).length : [];
+  });
+  return counts.length === 0 ? undefined : counts.reduce((sum, one) => sum + one, 0);
+}
+
+export function workText(report: Report): string {
+  const trials = trialsIn(report);
+  return trials === undefined ? `${report.attempts} attempts` : counted(trials, "trial");
+}
+
 /** Such as `14 routes: 1 failed, 13 passed`. */
 export function routeCounts(report: Report): string {
   const rows = routeRows(report);
   const counts = Object.entries(COUNTS).flatMap(([count, word]) => {
     const { length } = rows.filter((one) => one.count === count);
-    return length === 0 ? [] : `${length} ${word}`;
+    const isOld = count === "known" && report.against !== undefined;
+    return length === 0 ? [] : `${length} ${isOld ? "with old failures" : word}`;
   });
   const all = counted(rows.length, "route");
   const whole = report.testedRoutes === undefined ? all : `${report.testedRoutes} of ${all} tested`;

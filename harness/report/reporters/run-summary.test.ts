@@ -60,6 +60,7 @@ test("a new finding on two routes is counted once, and has one line", () => {
   const gate = gateOf([repaired(BUY), repaired(GIFT), TIP], [BUY, GIFT, TIP]);
   expect(runSummaryOf(gate).findings).toMatchObject([
     {
+      number: 1,
       state: "new",
       routes: [BUY.route, GIFT.route],
       harm: "twice",
@@ -69,7 +70,7 @@ test("a new finding on two routes is counted once, and has one line", () => {
     { state: "known", routes: [TIP.route] },
   ]);
   expect(failureCounts(gate)).toBe("1 new failure, 1 known failure");
-  expect(knownLines(gate)).toEqual([expect.stringMatching(/^new: POST \/buy .*and 1 more trial$/)]);
+  expect(knownLines(gate)).toEqual([expect.stringMatching(/^new: POST \/buy: the user /)]);
 });
 
 test("a known finding is fixed under its id, but only when all its routes are", () => {

@@ -1,20 +1,23 @@
 /** Makes `summary.json`, from a report or from the error that prevented one. */
 
 import { notCovered, untestedJobsIn } from "../not-covered.ts";
+import { numberedFindings } from "../numbered.ts";
 import type { Report } from "../report.ts";
 import type { RunSummary } from "../run-summary-schema.ts";
 import { resultOf } from "./failures/known-text.ts";
 import { limitText } from "./failures/told-causes.ts";
 import { findingsOf, stepsOf } from "./findings.ts";
 import { openBesideScorecard } from "./gaps/open-scenarios.ts";
-import { questionsOf, type Warning } from "./questions.ts";
+import type { Warning } from "./questions.ts";
 import { acceptCommand } from "./repeat-table.ts";
 
 export const SUMMARY = "summary.json";
 
 export function runSummaryOf(report: Report): RunSummary {
   const result = resultOf(report);
-  const questions = questionsOf(report).map((one) => questionOf(one, report));
+  const questions = numberedFindings(report).flatMap((one) =>
+    "question" in one ? { number: one.number, ...questionOf(one.question, report) } : [],
+  );
   const reasons = result === "pass" ? [] : reasonsOf(report);
   const open = notCovered(report);
   const untestedJobs = untestedJobsIn(report);

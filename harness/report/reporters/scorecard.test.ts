@@ -38,26 +38,24 @@ test("equal reasons share a footnote, and a tick may have one", () => {
     routeWith("POST /c", { reason: "only in part → add more" }),
   ];
   for (const text of textsOf({ ...passed, routes })) expect(text.match(/the test has one user/g)).toHaveLength(1);
+  expect(terminalReport({ ...passed, routes }, PLAIN)).toMatch(
+    /–1 .*\n.*–1 .*\n.*✓2 .*\n.*\n {2}1 the test.*\n {2}2 only/,
+  );
   expect(briefReport({ ...passed, routes }, PLAIN)).toMatch(
-    /–1 .*\n.*–1 .*\n.*✓2 .*\n {2}1 the test.*\n {2}2 only in part/,
+    /Not tested\n {2}user of POST .a and POST .b: the test.*\n {2}user of POST .c: only in part/,
   );
 });
 
-test("the grid of a pass fits into 100 columns, and its marks stand below their heading", () => {
-  const notes = Array.from({ length: 20 }, (_, index) => `difference ${index}`);
-  const routes = ["PUT /a", "POST /orders/:id/pay-from-wallet", `POST ${"/long".repeat(15)}`].map((one) => ({
-    ...routeWith(one),
-    notes,
-  }));
-  const lines = briefReport({ ...passed, routes }, PLAIN)
-    .trimEnd()
-    .split("\n");
-  // The grid has a heading, and the longest name takes two lines.
-  expect(lines).toHaveLength(5 + 5);
-  expect(lines.filter(({ length }) => length > 100)).toEqual([]);
-  const columns = lines.filter((line) => line.includes("–1")).map((line) => line.indexOf("–1") - 1);
-  expect(columns).toEqual(routes.map(() => lines[1]?.indexOf("user")));
-  expect(lines.join()).toContain("--verbose has 20 more notes");
+test.each([60, 80, 100, 120])("the grid fits into %i columns, and its marks stand below their heading", (width) => {
+  const routes = ["PUT /a", "POST /orders/:id/pay-from-wallet", `POST ${"/long".repeat(10)}`].map((one) =>
+    routeWith(one),
+  );
+  const lines = briefReport({ ...passed, routes }, { ...PLAIN, width }).split("\n");
+  expect(lines.filter(({ length }) => length > width)).toEqual([]);
+  const heading = lines.find((line) => / user /.test(line))?.indexOf("user") ?? 0;
+  const dashes = lines.filter((line) => /✓ +– +✓/.test(line)).map((line) => line.indexOf("–") - heading);
+  expect(dashes).toEqual(routes.map(() => dashes[0]));
+  expect([0, 1]).toContain(dashes[0]);
 });
 
 test("no number of footnotes and notes hides an unwatched store", () => {
@@ -130,13 +128,13 @@ test("routes whose keys do the same share a row, which only the page and --verbo
   expect(views.map((view) => view.includes("all 3 routes with a key"))).toEqual([false, true, true]);
 });
 
-test("the terminal has five notes that ask for something, and the page and --verbose have all", () => {
+test("the terminal has a few notes that ask for something, and the page and --verbose have all", () => {
   const reasons = ["a plain fact", ...Array.from({ length: 8 }, (_, index) => `gap ${index}. Close it`)];
   const routes = reasons.map((reason, index) => ({ ...routeWith(`POST /r${index}`, { reason }), notes: ["seen"] }));
   const report = { ...passed, routes, notes: ["of the run"] };
   const brief = briefReport(report, PLAIN);
-  expect(brief.match(/(?<=^ {2}\d |^note: ).*/gm)).toEqual([...reasons.slice(1, 5), "of the run"]);
-  expect(brief).toContain("--verbose has 6 more notes");
+  expect(brief.match(/(?<=^ {2}user of .*: |^note: ).*/gm)).toEqual(["of the run", ...reasons.slice(1, 5)]);
+  expect(brief).toContain("4 more reasons: see --verbose");
   for (const view of [terminalReport(report, PLAIN), htmlReport(report, [])])
     for (const text of [...reasons, "of the run", "ote: seen"]) expect(view).toContain(text);
 });
@@ -151,7 +149,7 @@ test("each dash has its reason, however many there are", () => {
 
 test("a scorecard that is too long keeps a row with a dash before one with only ticks", () => {
   const routes = [...Array.from({ length: 150 }, (_, index) => routeWith(`POST /r${index}`, {})), routeWith("PUT /z")];
-  expect(briefReport({ ...passed, routes }, PLAIN)).toMatch(/PUT .z .*–1 .*1 the test has one user/s);
+  expect(briefReport({ ...passed, routes }, PLAIN)).toMatch(/PUT .z .*– .*user of PUT .z: the test has one user/s);
 });
 
 test("the page lists the candidates of a cell, failed and open ones first, with each rule and reason once", () => {
@@ -204,7 +202,7 @@ test("the brief form joins footnotes of ticks that differ only in their names", 
     routeWith(`POST /r${index}`, { reason: `no value was found for ${names}. Send one` }),
   );
   expect(briefReport({ ...passed, routes }, PLAIN)).toMatch(
-    /(✓1 .*\n.*){3}1 no value was found for to, order.id, sku. Send one/,
+    /^ {2}user: no value was found for to, order.id, sku. Send one/m,
   );
   expect(terminalReport({ ...passed, routes }, PLAIN)).toContain("3 no value was found for sku.");
 });

@@ -24,9 +24,12 @@ export const MEANINGS: Readonly<Record<Mark, string>> = {
   fail: "failed",
   known: "known to fail",
   inconclusive: "undecided",
-  skip: "not covered",
+  skip: "not tested",
   impossible: "cannot occur",
 };
+
+/** The name of the row that explains a result which no route explains. */
+export const WHOLE_RUN = "the whole run";
 
 const CELL_MARKS: Readonly<Record<CellState, Mark>> = {
   pass: "pass",
@@ -223,9 +226,9 @@ function rowOfRun(rows: readonly ScoreRow[], report: Report): readonly ScoreRow[
   if (rows.length === 0 || mark === "pass" || mark === "skip" || marksIn(rows).includes(mark)) return [];
   return [
     {
-      route: "the whole run",
+      route: WHOLE_RUN,
       mark,
-      text: `${MEANINGS[mark]}, but not because of one route`,
+      text: `${MEANINGS[mark]}, for a reason outside these cells`,
       repeat: undefined,
       cells: [],
     },

@@ -2,36 +2,60 @@
 import { grouped } from "../../core/grouped.ts";
 import type { Report } from "../report.ts";
 import { counted } from "./counted.ts";
+import { fewNames } from "./few-names.ts";
 
 type Selection = NonNullable<Report["since"]>;
 
-const NAMED_MAX = 3;
-
-/** Describes the selection. Routes with the same reasons share a line. Unless `isWhole`, long lists are shortened. */
+/** Describes the selection. Unless `isWhole`, it counts the routes, and gives only the first reasons. */
 export function selectionLines({ since }: Pick<Report, "since">, isWhole = false): readonly string[] {
   if (since === undefined) return [];
   const { changed, unchanged, repeated = [], firstPass = [], unreached, unwatched = [], unrunWrites = [] } = since;
   const accepted = unrunWrites.flatMap(({ file, line, isAccepted }) => (isAccepted ? `${file}:${line}` : []));
-  const list = (all: readonly string[], separator = ", "): string =>
-    isWhole || all.length <= NAMED_MAX
-      ? all.join(separator)
-      : `${all.slice(0, NAMED_MAX).join(separator)} and ${all.length - NAMED_MAX} more`;
-  const groups = [...grouped(changed, ({ reasons }) => list(reasons, "; "))];
+  const list = (all: readonly string[]): string => fewNames(all, isWhole ? Infinity : undefined);
   const routes = (all: readonly string[]): string => (isWhole ? list(all) : counted(all.length, "route"));
   const untested = unchanged.filter((route) => !repeated.includes(route));
   const fates = [
     ...(repeated.length > 0 ? [`tested only with ${trialsOf(since)}: ${routes(repeated)}`] : []),
     ...(untested.length > 0 ? [`not tested: ${routes(untested)}`] : []),
   ];
+  // Beside selected routes, such a change is mostly an import or an old name. New code that writes gets a question.
+  const showsUnreached = unreached.length > 0 && (isWhole || changed.length === 0);
   return [
     ...(fates.length > 0 ? [`unchanged since ${comparedWith(since)}, so ${fates.join("; ")}`] : []),
     ...(firstPass.length > 0 && unchanged.length > 0
       ? [`changed, and tied to no route, so each gets the first pass: ${list(firstPass)}`]
       : []),
-    ...(unreached.length > 0 ? [`changed, but in no writing route of the test: ${list(unreached)}`] : []),
+    ...(showsUnreached ? [`changed, but in no writing route of the test: ${list(unreached)}`] : []),
     ...(accepted.length > 0 ? [`new, never ran, and accepted as untested: ${list(accepted)}`] : []),
     ...(unwatched.length > 0 ? [`cannot see whether the new code ran in: ${list(unwatched)}`] : []),
-    ...groups.map(([reasons, all]) => `selected ${list(all.map(({ route }) => route))}: ${reasons}`),
+    ...(isWhole ? reasonLines(since) : shortReasonLines(since)),
+  ];
+}
+
+/** Each reason once, with the routes that it selects. */
+function reasonLines({ changed }: Selection): readonly string[] {
+  const pairs = changed.flatMap(({ route, reasons }) => reasons.map((reason) => ({ route, reason })));
+  const routesOf = [...grouped(pairs, ({ reason }) => reason)].map(([reason, all]) => ({
+    reason,
+    routes: all.map(({ route }) => route).join(", "),
+  }));
+  return [...grouped(routesOf, ({ routes }) => routes)].map(
+    ([routes, all]) => `selected ${routes}: ${all.map(({ reason }) => reason).join("; ")}`,
+  );
+}
+
+/** One line, with the reason that selects the most routes. */
+function shortReasonLines({ changed, unchanged }: Selection): readonly string[] {
+  const all = grouped(
+    changed.flatMap(({ reasons }) => reasons),
+    (reason) => reason,
+  );
+  const [widest, ...others] = [...all.values()].sort((one, other) => other.length - one.length);
+  if (widest === undefined) return [];
+  const isAll = unchanged.length === 0 && changed.length > 1;
+  const routes = isAll ? `all ${changed.length} routes` : fewNames(changed.map(({ route }) => route));
+  return [
+    `selected ${routes}: ${widest[0]}${others.length > 0 ? ` (and ${counted(others.length, "more reason")})` : ""}`,
   ];
 }
 

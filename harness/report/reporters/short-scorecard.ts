@@ -13,20 +13,21 @@ export function fittedLines(
   room: number,
   linesOf: (card: Scorecard) => readonly string[],
 ): readonly string[] {
-  const ranked = card.rows.toSorted((one, other) => rankOf(one) - rankOf(other));
   let lines = linesOf(card);
-  for (let count = Math.min(ranked.length - 1, room); count >= 0 && lines.length > room; count -= 1)
-    lines = linesOf(withRows(card, ranked.slice(0, count)));
+  for (let count = Math.min(card.rows.length - 1, room); count >= 0 && lines.length > room; count -= 1)
+    lines = linesOf(withFewRows(card, count));
   return lines;
 }
 
-const RANKS: readonly ScoreRow["mark"][] = ["fail", "known", "inconclusive", "skip", "pass"];
+const RANKS: readonly ScoreRow["mark"][] = ["fail", "inconclusive", "known", "skip", "pass"];
 
 function rankOf({ mark, cells }: ScoreRow): number {
   return 2 * RANKS.indexOf(mark) + Number(cells.every((one) => one.mark !== "skip"));
 }
 
-function withRows(card: Scorecard, kept: readonly ScoreRow[]): Scorecard {
+/** Keeps the `count` worst rows, and counts the others by their marks. */
+export function withFewRows(card: Scorecard, count: number): Scorecard {
+  const kept = card.rows.toSorted((one, other) => rankOf(one) - rankOf(other)).slice(0, count);
   const rows = card.rows.filter((row) => kept.includes(row));
   const others = card.rows.filter((row) => !kept.includes(row));
   const rest = [...grouped(others, ({ mark }) => mark)].map(
@@ -41,12 +42,12 @@ function withRows(card: Scorecard, kept: readonly ScoreRow[]): Scorecard {
   return withFootnotes({ ...card, rows: [...rows, ...rest] }, footnotesOf(rows));
 }
 
-export function footnotesOf(rows: readonly ScoreRow[]): number[] {
+function footnotesOf(rows: readonly ScoreRow[]): number[] {
   return [...new Set(rows.flatMap((row) => [row, ...row.cells]).flatMap(({ footnote }) => footnote ?? []))];
 }
 
 /** Keeps only the footnotes with these numbers, and numbers them anew. */
-export function withFootnotes(card: Scorecard, numbers: readonly number[]): Scorecard {
+function withFootnotes(card: Scorecard, numbers: readonly number[]): Scorecard {
   const kept = numbers.toSorted((one, other) => one - other);
   const footnotes = kept.flatMap((one) => card.footnotes[one - 1] ?? []);
   return renumbered({ ...card, footnotes }, (number) => kept.indexOf(number) + 1 || undefined);

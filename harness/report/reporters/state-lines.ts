@@ -28,10 +28,11 @@ function countsLine(objects: readonly ReportedObject[]): string {
   const bounded = objects.filter(({ bound }) => bound);
   const others = objects.filter(({ bound }) => !bound).sort((one, other) => other.states.length - one.states.length);
   const counts = [...bounded, ...others].map(
-    (one) => `${objectName(one, objects)} ${one.states.length}${one.bound ? ` (stopped at ${one.bound})` : ""}`,
+    (one) =>
+      `${counted(one.states.length, "state")} of ${objectName(one, objects)}${one.bound ? ` (the limit is ${one.bound})` : ""}`,
   );
   const advice = objects.some(({ isUnsaved }) => isUnsaved) ? "; --update-routes extends the snapshot" : "";
-  return `states: ${fewNames(counts, Math.max(OBJECTS_NAMED_MAX, bounded.length))}${advice}`;
+  return `explored ${fewNames(counts, Math.max(OBJECTS_NAMED_MAX, bounded.length))}${advice}`;
 }
 
 /** Names the journey only if another one has the same object. */

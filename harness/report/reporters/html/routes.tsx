@@ -117,7 +117,7 @@ function Route({
             </a>
           </td>
         ))}
-        {cells.length > 0 ? <td class="nowrap">{repeat?.words}</td> : <td colSpan={columns + 1}>{text}</td>}
+        {cells.length > 0 ? <td class="nowrap">{repeat}</td> : <td colSpan={columns + 1}>{text}</td>}
       </tr>
       {cells.map((cell, index) => (
         <tr key={cell.title} id={`${id}-${index + 1}`} class="trials">

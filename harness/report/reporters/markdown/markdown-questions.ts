@@ -1,22 +1,29 @@
 /** The open questions in Markdown, as items of a list. */
+import { acceptCommandOf, numberedFindings } from "../../numbered.ts";
 import type { Report } from "../../report.ts";
 import { traceLines } from "../failures/trace-text.ts";
-import { likelyFacts, questionsOf, type Warning } from "../questions.ts";
-import { ACCEPT_LABEL, acceptCommand, repeatTable, shownChoices } from "../repeat-table.ts";
+import { likelyFacts, numberText, type Warning } from "../questions.ts";
+import { repeatTable, shownChoices } from "../repeat-table.ts";
 import { block } from "./markdown-cause.ts";
 import { cell } from "./markdown-cell.ts";
 import { MARKS } from "./markdown-scorecard.ts";
 
 export function questionsMarkdown(report: Report): readonly string[] {
-  return questionsOf(report).flatMap((question) => {
-    const [trace, command] = [question.repeat?.likely?.trace, acceptCommand(report, question)];
+  return numberedFindings(report).flatMap((finding) => {
+    if (!("question" in finding)) return [];
+    const { question, number, answers } = finding;
+    const trace = question.repeat?.likely?.trace;
+    const commands = answers.flatMap(({ when, word }) => {
+      const command = acceptCommandOf(report, number, word);
+      return command === undefined ? [] : [`# ${when}`, command];
+    });
     return [
-      `- ${MARKS.inconclusive} question: ${cell(question.message)}`,
+      `- ${MARKS.inconclusive} question: ${cell(question.message + numberText(number))}`,
       ...table(question),
       ...likelyFacts(question).map(([label, text]) => `  - ${label}: ${cell(text)}`),
       ...shownChoices(question).map(({ when, line }) => `  - ${cell(when)}: ${cell(line)}`),
       ...(trace ? ["", ...block("text", traceLines(trace))] : []),
-      ...(command ? ["", ...block("sh", [`# ${ACCEPT_LABEL}`, command])] : []),
+      ...(commands.length > 0 ? ["", ...block("sh", commands)] : []),
     ];
   });
 }

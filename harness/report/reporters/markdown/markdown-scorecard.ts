@@ -20,7 +20,7 @@ export function scorecardMarkdown(report: Report, card: Scorecard): readonly str
       `${MARKS[mark]} ${cell(route)}${raised(footnote)}`,
       ...(cells.length === 0
         ? [...blank, cell(text)]
-        : [...cells.map((one) => MARKS[one.mark] + raised(one.footnote)), repeat?.words ?? ""]),
+        : [...cells.map((one) => MARKS[one.mark] + raised(one.footnote)), repeat ?? ""]),
     ]),
     ...(folded === undefined
       ? []

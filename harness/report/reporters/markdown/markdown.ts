@@ -1,6 +1,7 @@
 /** The report for pull requests and job summaries. */
 
 import { contractText } from "../../contract-text.ts";
+import { numberedFindings } from "../../numbered.ts";
 import { hasContract, textsFromParts } from "../../parts/report-parts.ts";
 import { MERGE_DECIDES, shardFinding } from "../../parts/shard-report.ts";
 import type { Report } from "../../report.ts";
@@ -8,19 +9,21 @@ import { capitalized } from "../capitalized.ts";
 import { counted } from "../counted.ts";
 import { CHANGES_SHOWN_MAX, failureCounts, knownLines, knownNoun, resultOf, stateOf } from "../failures/known-text.ts";
 import { shownFailure } from "../failures/shown-failure.ts";
-import { limitText, partPrefix, permitText, type ToldCause, toldCauses } from "../failures/told-causes.ts";
+import { limitText, partPrefix, permitText, type ToldCause } from "../failures/told-causes.ts";
+import { findingOf } from "../findings.ts";
 import { FIT_TITLE, fitRows } from "../fit-rows.ts";
 import { gapsBesideScorecard } from "../gaps/open-scenarios.ts";
 import { skipCountLines } from "../gaps/skip-counts.ts";
+import { numberedCauses } from "../numbered-causes.ts";
 import { partsLines } from "../parts-text.ts";
 import { printable } from "../printable.ts";
 import { proofOfRun } from "../proof-table.ts";
-import { questionsOf } from "../questions.ts";
+import { numberText } from "../questions.ts";
 import { countsLabel, countsText, knownText } from "../reconciled-keys.ts";
-import { remarksOf, remarkText } from "../remarks.ts";
+import { type Remark, remarksOf, remarkText } from "../remarks.ts";
 import { resumeText } from "../resume-text.ts";
 import { routeListLines } from "../route-list-lines.ts";
-import { allNotes } from "../route-rows.ts";
+import { allNotes, workText } from "../route-rows.ts";
 import { scorecardOf } from "../scorecard.ts";
 import { isUnchanged, selectionLines, unchangedText } from "../selection-lines.ts";
 import { fittedLines, SUMMARY_LINES_MAX } from "../short-scorecard.ts";
@@ -44,7 +47,7 @@ const FOLD_LINES = 4;
 export function markdownReport(given: Report): string {
   const report = printable(given);
   if (isUnchanged(report)) return head(report).join("\n");
-  const causes = toldCauses(report);
+  const causes = numberedCauses(report);
   const known = causes.filter(({ isKnown, isAdvice }) => isKnown && !isAdvice);
   const others = causes.filter((one) => !known.includes(one)).flatMap(causeSection);
   const shown = resultOf(report) === "pass" ? passSummary(report) : undefined;
@@ -78,16 +81,28 @@ function head(report: Report, changesMax?: number): readonly string[] {
     "",
     ...resume,
     ...counts,
-    ...listed(knownLines(report, changesMax)),
+    ...(resultOf(report) === "pass" ? [] : listed(findingLines(report))),
+    ...listed(knownLines(report, changesMax, true)),
     ...listed(selectionLines(report)),
   ];
 }
 
+function findingLines(report: Report): readonly string[] {
+  return numberedFindings(report).map((one) => {
+    const text = "failure" in one ? findingOf(one.failure).headline : `question: ${one.question.message}`;
+    return text + numberText(one.number);
+  });
+}
+
 function passSummary(report: Report): readonly string[] {
+  const isCrash = ({ kind }: Remark): boolean => kind === "crash";
   const remarks = [
-    ...questionsOf(report).map(({ message }) => `question: ${message}`),
+    ...remarksOf(report).filter(isCrash).map(remarkText),
+    ...findingLines(report),
     ...(report.limits ?? []).map((limit) => `documented limit: ${limitText(limit)}`),
-    ...remarksOf(report).map(remarkText),
+    ...remarksOf(report)
+      .filter((one) => !isCrash(one))
+      .map(remarkText),
   ];
   const more = remarks.length - REMARKS_SHOWN_MAX;
   const above = head(report, CHANGES_SHOWN_MAX);
@@ -107,7 +122,7 @@ function passSummary(report: Report): readonly string[] {
 
 function details(report: Report, tables: readonly string[]): readonly string[] {
   return [
-    `${!hasContract(report) ? "" : `Contract ${contractText(report)}. `}${report.starts ? counted(report.starts.length, "start") : `Seed ${report.seed}`}, ${report.attempts} attempts in ${(report.durationMs / 1000).toFixed(1)} s, idemproof ${report.version}, ${report.startedAt}.`,
+    `${!hasContract(report) ? "" : `Contract ${contractText(report)}. `}${report.starts ? counted(report.starts.length, "start") : `Seed ${report.seed}`}, ${workText(report)} in ${(report.durationMs / 1000).toFixed(1)} s, idemproof ${report.version}, ${report.startedAt}.`,
     "",
     ...contractFit(report),
     ...tables,
@@ -231,10 +246,10 @@ function causeSection(cause: ToldCause): readonly string[] {
   const permit = permitText(shownFailure(cause));
   const places = others.map((one) => `- \`${one.id}\` in \`${one.scenario}\`: ${cell(one.message)}`);
   return [
-    `## ${isAdvice || isKnown ? MARKS.known : MARKS.fail} ${cell(partPrefix(cause))}${cause.lead.route ? cell(title) : title}`,
+    `## ${isAdvice || isKnown ? MARKS.known : MARKS.fail} ${cell(partPrefix(cause))}${cause.lead.route ? cell(title) : title}${cell(numberText(cause.number))}`,
     "",
     ...(isAdvice ? ["A recommendation. It does not fail the run.", ""] : []),
-    ...(isKnown && !isAdvice ? ["A known failure. It does not fail the run.", ""] : []),
+    ...(isKnown && !isAdvice ? ["It does not fail the run.", ""] : []),
     ...causeMarkdown(cause),
     ...(permit === "" ? [] : [`${cell(permit)}.`, ""]),
     ...titled("The same cause also shows here:", places),

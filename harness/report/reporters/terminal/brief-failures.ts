@@ -1,13 +1,9 @@
-/** The findings in the brief report: the worst one with its trace, and three lines for each other one. */
-import { sourceText } from "../../../core/source-line.ts";
+/** Shortens a long failure for the brief report. */
 import type { ReportedViolation } from "../../report.ts";
 import type { ReportedTrace, TraceRow } from "../../reported-trace.ts";
-import { adviceLines, otherRoutesOf, triggerLines } from "../failures/advice-lines.ts";
-import { sourceOf } from "../failures/failure-source.ts";
-import { type Line, mainCommandOf, shownFailure } from "../failures/shown-failure.ts";
 import type { ToldCause } from "../failures/told-causes.ts";
-import { type Lines, wholeBlocks } from "./shared-room.ts";
-import { type CauseOptions, causeHeadline, causeLine, causeLines, labelled } from "./terminal-cause.ts";
+import type { Lines } from "./shared-room.ts";
+import { type CauseOptions, causeLines } from "./terminal-cause.ts";
 import type { Colors } from "./terminal-style.ts";
 
 /** If the finding is too long, its trace loses the logs, and then the steps that are furthest from the harm. */
@@ -50,33 +46,4 @@ function leastImportantFirst(rows: readonly TraceRow[]): readonly TraceRow[] {
 
 function isStatement({ kind }: TraceRow): number {
   return Number(kind === "statement");
-}
-
-/** If three lines for each do not fit, the last findings get one line, or are only counted. */
-export function otherLines(causes: readonly ToldCause[], room: number, options: CauseOptions, colors: Colors): Lines {
-  if (causes.length === 0) return [];
-  const inThreeLines = Math.floor((room - 1 - causes.length) / 2);
-  const blocks = causes.map((cause, index) =>
-    index < inThreeLines
-      ? [causeHeadline(cause, options, colors), ...labelled([placeOf(cause), remedyOf(cause)])]
-      : [causeLine(cause, options, colors)],
-  );
-  return [...wholeBlocks(blocks, room - 1, "failure"), ""];
-}
-
-/** The line of code, or else what triggers the failure. */
-function placeOf(cause: ToldCause): Line {
-  const source = sourceOf(cause);
-  const lines = triggerLines(cause);
-  const [label, text] = source ? ["code", sourceText(source)] : (lines[0] ?? ["actual", shownFailure(cause).actual]);
-  const others = otherRoutesOf(cause);
-  return [label, others.length === 0 ? text : `${text}; also in ${others.join(", ")}`];
-}
-
-/** The repair, or else the command that shows the failure again. */
-function remedyOf(cause: ToldCause): Line {
-  const shown = shownFailure(cause);
-  return (
-    ((shown.advice ?? (shown.trigger ? undefined : shown.repair)) && adviceLines(shown)[0]) || mainCommandOf(cause.lead)
-  );
 }

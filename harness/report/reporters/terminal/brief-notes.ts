@@ -1,160 +1,113 @@
-/** Chooses the few notes and footnotes of the brief report. The page and `--verbose` have all of them. */
+/** What the brief report says between its scorecard and its findings. The page and `--verbose` have all of it. */
 
 import { isJourneyRun } from "../../parts/report-parts.ts";
 import type { Report } from "../../report.ts";
-import { type ToldCause, toldCauses } from "../failures/told-causes.ts";
+import { counted } from "../counted.ts";
+import { crashLines } from "../crash-text.ts";
 import { fewNames } from "../few-names.ts";
-import { isOnlyAssumed } from "../fit-rows.ts";
 import { nextSteps } from "../gaps/next-steps.ts";
 import { openBesideScorecard } from "../gaps/open-scenarios.ts";
 import { isUnproved, proofOfRun } from "../proof-table.ts";
 import { type Remark, remarksOf, remarkText } from "../remarks.ts";
 import { leftOutOfRoutes } from "../route-limits.ts";
+import { routeListLines } from "../route-list-lines.ts";
 import { notesOfRoutes } from "../route-rows.ts";
 import { isSaidIn, type Scorecard, scorecardOf } from "../scorecard.ts";
-import { withFootnotes } from "../short-scorecard.ts";
 import { summaryRows } from "../summary-rows.ts";
-import { isResponsesOnly } from "../watched-text.ts";
-import { pressingFootnotes, withMergedCells } from "./brief-scorecard.ts";
-import { withFewFootnotes } from "./few-footnotes.ts";
+import { isResponsesOnly, selectedNoRoute, watchedText } from "../watched-text.ts";
+import { reasonsOfCells } from "./brief-scorecard.ts";
 import type { Lines } from "./shared-room.ts";
 import type { TerminalOptions } from "./terminal.ts";
-import { causeLine, limitLines } from "./terminal-cause.ts";
 import type { Colors } from "./terminal-style.ts";
-import { inconclusiveReason } from "./terminal-summary.ts";
+import { inconclusiveReason, obstacleLines } from "./terminal-summary.ts";
+import { paragraph } from "./wrapped.ts";
 
-/**
- * The most notes and footnotes, together, in the brief report. Footnotes that explain why a scorecard cell is untested
- * or inconclusive do not count.
- */
-const NOTES_MAX = 5;
+/** The most entries of each list, so that a pass fits on one screen. Each dash and each `?` still gets its reason. */
+const SHOWN_MAX = { warnings: 3, notes: 3, reasons: 4 };
 
-type Note = string | number;
-
-export interface BriefNotes {
-  /** It has only the chosen footnotes. */
-  readonly card: Scorecard;
-  readonly notes: Lines;
-  /** How many notes and footnotes were left out. */
-  readonly hidden: number;
-}
-
+/** Returns blocks of lines, some of them empty. A failed run leaves out what the user could make testable. */
 export function briefNotes(
   report: Report,
+  card: Scorecard,
   result: Report["verdict"],
   options: TerminalOptions,
   colors: Colors,
-): BriefNotes {
-  const card = withMergedCells(withFewFootnotes(scorecardOf(report)));
-  const lists = noteLists(report, card, result, options, colors);
-  const chosen = [...pressingFootnotes(card).open, ...inTurns(lists, NOTES_MAX)];
-  const all = [...card.footnotes, ...lists.flat().filter((one) => typeof one === "string"), ...detailsOf(report)];
-  return {
-    card: withFootnotes(
-      card,
-      chosen.filter((one) => typeof one === "number"),
-    ),
-    notes: chosen.filter((one) => typeof one === "string"),
-    hidden: all.length - chosen.length,
-  };
-}
-
-function remarksOfKind(report: Report, ...kinds: readonly Remark["kind"][]): Lines {
-  return remarksOf(report)
-    .filter(({ kind }) => kinds.includes(kind))
-    .map(remarkText);
-}
-
-function noted(notes: Lines, colors: Colors): Lines {
-  return notes.map((note) => `${colors.yellow("note:")} ${note}`);
-}
-
-/** Returns what the user can act on, the most important list first. A number stands for a footnote of `shown`. */
-function noteLists(
-  report: Report,
-  shown: Scorecard,
-  result: Report["verdict"],
-  options: TerminalOptions,
-  colors: Colors,
-): readonly (readonly Note[])[] {
-  // Journey runs omit these lines, because their scorecard rows give the same information per route.
-  const ofOperations = (lines: Lines): Lines => (isJourneyRun(report) ? [] : lines);
-  const tolerated = briefCauses(report).filter(
-    ({ isAdvice, isKnown, lead }) => (isAdvice || isKnown) && !(isJourneyRun(report) && lead.route),
-  );
-  // Skip the first reason if the summary prints it.
-  const inconclusive = openBesideScorecard(report).slice(inconclusiveReason(report, result).length);
-  const card = scorecardOf(report);
-  // Omit the next steps for a run with `--url`. Most of them edit the target file, and such a run has none.
-  const isDirect = report.recipe?.source.kind === "direct" && card.columns.length > 0;
-  const steps = result === "fail" || isDirect ? [] : nextSteps(report, options.isNarrowed);
-  const footnotes = pressingFootnotes(shown);
+): readonly Lines[] {
+  const { undecided, untested, ofTicks } = reasonsOfCells(card);
+  const linesOf = (texts: Lines, indent = ""): Lines => texts.flatMap((one) => paragraph(one, options.width, indent));
+  const list = (heading: string, texts: Lines): Lines =>
+    texts.length === 0 ? [] : [colors.bold(heading), ...linesOf(texts, "  ")];
+  const crashes = (report.crashes ?? []).slice(0, SHOWN_MAX.warnings).flatMap((one) => {
+    const [first, ...details] = crashLines(one, options.page?.replace(/[^/\\]*$/, ""));
+    return [...linesOf([`warning: ${first}`]).map(colors.yellow), ...linesOf(details, "  ")];
+  });
+  const warnings = remarksOfKind(report, "warning").map(remarkText);
+  const notes = [...notesOfRoutes(report).serverErrors, ...report.notes].map((one) => `note: ${one}`);
+  const open = [...undecided, ...few(openLines(report, result, options), SHOWN_MAX.reasons, "reason")];
+  const gaps = [...untested, ...few([...gapLines(report, options), ...ofTicks], SHOWN_MAX.reasons, "reason")];
   return [
-    unwatchedLines(report),
-    noted(notesOfRoutes(report).serverErrors, colors),
-    [...tolerated.map((cause) => causeLine(cause, options, colors)), ...limitLines(report, colors), ...footnotes.known],
-    ofOperations(inconclusive.map((gap) => `${colors.yellow("inconclusive:")} ${gap}`)),
-    result === "fail" ? [] : unprovedLines(report),
-    remarksOfKind(report, "warning").map(colors.yellow),
-    footnotes.advised,
-    noted([...unreviewedOf(report), ...report.notes], colors),
-    [...remarksOfKind(report, "partial"), ...ofOperations(remarksOfKind(report, "coverage"))],
-    ofOperations(steps.filter((step) => !isSaidIn(card, step)).map((step) => `not tested: ${step}`)),
+    [...crashes, ...linesOf(few(warnings, SHOWN_MAX.warnings, "warning")).map(colors.yellow)],
+    linesOf([...watchedLines(report), ...few(notes, SHOWN_MAX.notes, "note")]),
+    list("Undecided", open),
+    list("Not tested", [...(result === "fail" ? [] : gaps), ...blindLines(report, result)]),
   ];
 }
 
-/** Notes about differences that the run ignored without support from a snapshot that the user has reviewed. */
-function unreviewedOf({ routes = [], weakEvidence }: Report): Lines {
-  const guessed = routes.map((one) => ({
+export function few(texts: Lines, most: number, noun: string): Lines {
+  if (texts.length <= most + 1) return texts;
+  return [...texts.slice(0, most), `… ${counted(texts.length - most, `more ${noun}`)}: see --verbose`];
+}
+
+function remarksOfKind(report: Report, kind: Remark["kind"]): readonly Remark[] {
+  return remarksOf(report).filter((one) => one.kind === kind);
+}
+
+/** A journey watches all that the service writes. With operations, the target file limits what a pass means. */
+function watchedLines(report: Report): Lines {
+  if (isJourneyRun(report)) return isResponsesOnly(report) && !selectedNoRoute(report) ? [watchedText(report)] : [];
+  return [watchedText(report), ...remarksOfKind(report, "coverage").map(remarkText)];
+}
+
+/** Why the run cannot pass, if neither a cell nor the line above the verdict says it. */
+function openLines(report: Report, result: Report["verdict"], options: TerminalOptions): Lines {
+  const isExcused = result === "pass" && report.known?.untested !== undefined;
+  return [
+    ...(isExcused ? [] : obstacleLines(report, options)),
+    ...(isJourneyRun(report) ? [] : openBesideScorecard(report).slice(inconclusiveReason(report, result).length)),
+  ];
+}
+
+/** Where a defect could hide behind a tick. No limit may cut these lines. */
+function blindLines(report: Report, result: Report["verdict"]): Lines {
+  const unwatched = [...new Set(remarksOfKind(report, "unwatched").map(({ text }) => text))];
+  const stores = unwatched.length > 0 ? [unwatched.join("; ")] : [];
+  if (result === "fail") return stores;
+  const places = proofOfRun(report).flatMap(({ rows }) => rows.filter(isUnproved).map(({ name }) => name));
+  const routes = report.routes?.map((one) => ({
     ...one,
     roles: one.roles?.filter(({ source }) => source === "name"),
     notCompared: [],
   }));
-  return leftOutOfRoutes({ routes: guessed, weakEvidence });
-}
-
-/** What the run has observed or excused. It needs no action, so the brief report only counts it. */
-function detailsOf(report: Report): Lines {
-  const routes = report.routes?.map((one) => ({
-    ...one,
-    roles: one.roles?.filter(({ source }) => source !== "name"),
-    olderSnapshot: undefined,
-  }));
   return [
-    ...notesOfRoutes(report).others,
+    ...stores,
+    ...(places.length > 0 ? [`a wrong write to ${fewNames([...new Set(places)])} may go unnoticed`] : []),
+    // Only guessed roles, because the user has reviewed those of the snapshot.
     ...leftOutOfRoutes({ ...report, routes }),
-    ...(isJourneyRun(report) ? remarksOfKind(report, "coverage") : []),
   ];
 }
 
-/** Lists the gaps that the harm summary and the self-check reveal, but the scorecard does not. */
-function unprovedLines(report: Report): Lines {
-  // `watchedLine` already says if no effects were watched.
+/** What else the run left out, beside the cells of its scorecard. */
+function gapLines(report: Report, { isNarrowed }: TerminalOptions): Lines {
+  const card = scorecardOf(report);
+  // `watchedLines` already says if no effects were watched.
   const ids = isResponsesOnly(report) ? ["rules"] : ["twice", "lost", "rules"];
   const harms = summaryRows(report).filter(({ id, state }) => state === "skip" && ids.includes(id));
-  const places = proofOfRun(report).flatMap(({ rows }) => rows.filter(isUnproved).map(({ name }) => name));
+  // Most next steps edit the target file, and a run with `--url` has none. A journey has them in its cells.
+  const isDirect = report.recipe?.source.kind === "direct" && card.columns.length > 0;
   return [
-    ...(places.length > 0
-      ? [`partly checked: a wrong write to ${fewNames([...new Set(places)])} may go unnoticed`]
-      : []),
+    ...routeListLines(report),
     ...(report.verdict === "pass" ? harms.map(({ label, text }) => `${label}: ${text}`) : []),
+    ...remarksOfKind(report, "partial").map(({ text }) => text),
+    ...(isDirect || isJourneyRun(report) ? [] : nextSteps(report, isNarrowed).filter((step) => !isSaidIn(card, step))),
   ];
-}
-
-/** Omits violations of promises that the run only assumed, because `fitLines` lists them. */
-export function briefCauses(report: Report): readonly ToldCause[] {
-  return toldCauses(report).filter((cause) => !isOnlyAssumed(report, cause));
-}
-
-/** Joins the unwatched stores into one line, so that the line limit cannot hide any of them. */
-function unwatchedLines(report: Report): Lines {
-  const texts = new Set(remarksOf(report).flatMap(({ kind, text }) => (kind === "unwatched" ? text : [])));
-  return texts.size === 0 ? [] : [remarkText({ kind: "unwatched", text: [...texts].join("; ") })];
-}
-
-/** Selects up to `room` notes from the lists, round-robin. */
-function inTurns(lists: readonly (readonly Note[])[], room: number): readonly Note[] {
-  const all = lists.flatMap((lines) => lines.map((line, turn) => ({ line, turn })));
-  const kept = all.toSorted((one, other) => one.turn - other.turn).slice(0, room);
-  return all.filter((one) => kept.includes(one)).map(({ line }) => line);
 }

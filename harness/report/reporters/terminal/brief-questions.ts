@@ -1,46 +1,64 @@
-/** Prints the questions of the brief report. If nothing has failed, the first likely defect also gets its trace. */
+/** A question in the brief report: its evidence, and a command for each answer. */
+import { truncated } from "../../../core/truncated.ts";
+import type { NumberedFinding } from "../../numbered.ts";
 import type { Report } from "../../report.ts";
+import { codeLines, excerptIn } from "../failures/code-lines.ts";
 import { traceLines } from "../failures/trace-text.ts";
-import { askedLines, evidenceLines, questionsOf, type Warning } from "../questions.ts";
+import { answerLines, evidenceLines, likelyFacts, numberText, type Warning } from "../questions.ts";
+import { shownChoices } from "../repeat-table.ts";
+import { acceptLines } from "./accept-lines.ts";
 import { shorterTraces } from "./brief-failures.ts";
-import { type Lines, wholeBlocks } from "./shared-room.ts";
+import { few } from "./brief-notes.ts";
+import type { Lines } from "./shared-room.ts";
+import type { Colors } from "./terminal-style.ts";
+import { LINE_CHARACTERS_MAX, paragraph } from "./wrapped.ts";
 
-/** Limits the lines of a trace, so that the scorecard still fits into the brief report. */
 const TRACE_LINES_MAX = 24;
-const TABLE_LINES = { least: 3, most: 14 };
+const TABLE_LINES_MAX = 12;
 
-export function briefQuestions(report: Report, room: number, hasFailure: boolean): Lines {
-  const all = questionsOf(report);
-  const table = all.find(({ repeat, joins }) => repeat && joins);
-  const tableIn = (lines: number): Lines =>
-    table
-      ? askedLines(
-          report,
-          table,
-          wholeBlocks(
-            evidenceLines(table).map((line) => [line]),
-            lines,
-            "route",
-          ),
-        )
-      : [];
-  const blocks = all.filter((one) => one !== table).map((one) => askedLines(report, one, []));
-  // Reserve lines for the table of routes that execute a repeated request again, because the `--accept-repeats` command
-  // below that table answers most questions. Only the first question has priority over the table.
-  const left = room - tableIn(TABLE_LINES.least).length;
-  const spare = left - (blocks[0]?.length ?? 0) - 1;
-  if (table && spare < 0) return wholeBlocks([...blocks, tableIn(TABLE_LINES.least)], room, "question");
-  const [first] = all;
-  if (first?.repeat?.likely && !hasFailure)
-    blocks[0] = askedLines(report, first, traceIn(first, Math.min(TRACE_LINES_MAX, spare)));
-  const shown = wholeBlocks(blocks, left, "question");
-  return [...shown, ...tableIn(Math.min(TABLE_LINES.most, TABLE_LINES.least + left - shown.length))];
+type Asked = NumberedFinding & { readonly question: Warning };
+
+interface QuestionOptions {
+  readonly width?: number | undefined;
+  /** Only the first finding of a report has room for the trace of a likely defect. */
+  readonly hasTrace: boolean;
 }
 
-function traceIn({ repeat }: Warning, room: number): Lines {
+export function briefQuestion(
+  report: Report,
+  finding: Asked,
+  { width, hasTrace }: QuestionOptions,
+  colors: Colors,
+): Lines {
+  const { question } = finding;
+  const facts = likelyFacts(question).map(([label, text]) => paragraph(`${label}: ${text}`, width, "  "));
+  const isLikely = question.repeat?.likely !== undefined;
+  const evidence = isLikely
+    ? hasTrace
+      ? shortTrace(question, width)
+      : []
+    : few(evidenceLines(question), TABLE_LINES_MAX, "route");
+  const code = question.joins ? [] : codeLines(excerptIn(report.code, question.repeat?.source?.[0]));
+  const commands = acceptLines(report, finding, width);
+  return [
+    ...questionHead(finding, width, colors),
+    ...(facts[0] ?? []),
+    ...code.map((line) => colors.dim(truncated(`    ${line}`, (width ?? LINE_CHARACTERS_MAX) - 1))),
+    ...evidence.map((line) => `  ${line}`.trimEnd()),
+    ...facts.slice(1).flat(),
+    // Without a target file, there is nothing for `accept` to edit.
+    ...(commands.length > 0 ? commands : answerLines(shownChoices(question), width)),
+  ];
+}
+
+export function questionHead({ question, number }: Asked, width: number | undefined, colors: Colors): Lines {
+  return paragraph(`question: ${question.message}${numberText(number)}`, width).map(colors.yellow);
+}
+
+function shortTrace({ repeat }: Warning, width = LINE_CHARACTERS_MAX): Lines {
   for (const trace of repeat?.likely?.trace ? shorterTraces(repeat.likely.trace) : []) {
-    const lines = traceLines(trace);
-    if (lines.length <= room) return lines;
+    const lines = traceLines(trace, undefined, width - 2);
+    if (lines.length <= TRACE_LINES_MAX) return lines;
   }
   return [];
 }

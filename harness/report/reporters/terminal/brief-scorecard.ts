@@ -1,36 +1,91 @@
-/** The scorecard of the brief report. It has fewer marks and footnotes than that of the page. */
+/**
+ * The scorecard of the brief report. Its grid has only marks, because the numbers of a report belong to its findings.
+ * The reasons follow as lists that name their columns and routes.
+ */
 import { grouped } from "../../../core/grouped.ts";
-import type { Scorecard, ScoreRow } from "../scorecard.ts";
-import { footnotesOf, withFootnotes } from "../short-scorecard.ts";
+import { counted } from "../counted.ts";
+import { type Mark, type Scorecard, type ScoreRow, WHOLE_RUN } from "../scorecard.ts";
+import { withFewRows } from "../short-scorecard.ts";
+import { withFewFootnotes } from "./few-footnotes.ts";
 
-/** A route without any trial gets its reason in place of a row of equal marks. */
-export function withMergedCells(card: Scorecard): Scorecard {
-  const rows = card.rows.map((row): ScoreRow => {
-    const cells = row.cells.filter(({ mark }) => mark !== "impossible");
-    const [kind, ...others] = grouped(cells, ({ mark, reason }) => `${mark} ${reason}`).values();
-    const isUntested = cells.every(
-      ({ mark, trials }) => trials.length === 0 && ["skip", "inconclusive"].includes(mark),
-    );
-    if (!isUntested || kind?.[0].reason === undefined || others.length > 0 || cells.length < 2) return row;
-    return { ...row, footnote: undefined, cells: [], text: `not tested: ${kind[0].reason}` };
-  });
-  return withFootnotes({ ...card, rows }, footnotesOf(rows));
+/** Beyond this many rows, only failed routes are still shown. */
+const ROWS_MAX = 20;
+/** A reason with more columns names only its routes, and one with more routes counts them. */
+const NAMED_MAX = { columns: 3, routes: 2 };
+
+/** The rows and reasons that the brief report has room for. */
+export function briefScorecard(whole: Scorecard): Scorecard {
+  const card = withFewFootnotes(whole);
+  const failed = card.rows.filter(({ mark }) => mark === "fail").length;
+  return withFewRows({ ...card, rows: card.rows.map(withMergedCells) }, Math.max(ROWS_MAX, failed));
 }
 
-/**
- * Returns the numbers of the important footnotes. `open` ones explain an untested or inconclusive result, `known` ones
- * name a known failure, and `advised` ones tell the user what to do.
- */
-export function pressingFootnotes({ rows, footnotes }: Scorecard): Record<"open" | "known" | "advised", number[]> {
-  const marked = rows.flatMap((row) => [row, ...row.cells]);
-  const numbersOf = (...marks: readonly string[]) => [
-    ...new Set(marked.flatMap((one) => (marks.includes(one.mark) && one.footnote) || [])),
-  ];
-  const open = numbersOf("inconclusive", "skip");
-  const known = numbersOf("known").filter((one) => !open.includes(one));
-  const others = footnotesOf(rows).filter((one) => ![...open, ...known].includes(one));
-  return { open, known, advised: others.filter((one) => ADVICE.test(footnotes[one - 1] ?? "")) };
+/** A route without any trial gets its reason in place of a row of equal marks. */
+function withMergedCells(row: ScoreRow): ScoreRow {
+  const cells = row.cells.filter(({ mark }) => mark !== "impossible");
+  const [kind, ...others] = grouped(cells, ({ mark, reason }) => `${mark} ${reason}`).values();
+  const isUntested = cells.every(({ mark, trials }) => trials.length === 0 && ["skip", "inconclusive"].includes(mark));
+  if (!isUntested || kind?.[0].reason === undefined || others.length > 0 || cells.length < 2) return row;
+  return { ...row, footnote: undefined, cells: [], text: `not tested: ${kind[0].reason}` };
+}
+
+/** Leaves out the columns that cannot occur on any route. `hasFindings`: the list of findings explains the verdict. */
+export function bareScorecard(card: Scorecard, hasFindings: boolean): Scorecard {
+  const occurs = (_: unknown, at: number): boolean =>
+    card.rows.some(({ cells }) => (cells[at]?.mark ?? "impossible") !== "impossible");
+  const rows = card.rows
+    .filter(({ route }) => !hasFindings || route !== WHOLE_RUN)
+    .map((row) => ({
+      ...row,
+      footnote: undefined,
+      repeat: undefined,
+      cells: row.cells.filter(occurs).map((cell) => ({ ...cell, footnote: undefined })),
+    }));
+  const marks = rows.flatMap((row) => [row, ...row.cells]).map(({ mark }) => mark);
+  const legend = card.legend.filter((one) => marks.includes(one));
+  return { ...card, columns: card.columns.filter(occurs), rows, footnotes: [], legend };
+}
+
+interface Place {
+  readonly route: string;
+  readonly column?: string;
+  readonly mark: Mark;
+  readonly footnote?: number | undefined;
 }
 
 /** A reason gives its advice after an arrow, or in a second sentence. */
 const ADVICE = / → |\. [A-Z]/;
+/** The heading of its list says this already. */
+const HEADING = /^(not tested: |the route is undecided, because )/;
+
+/** One line for each reason, those with advice first. `ofTicks` is what ticks leave out, if the user can change it. */
+export function reasonsOfCells({
+  rows,
+  footnotes,
+}: Scorecard): Record<"undecided" | "untested" | "ofTicks", readonly string[]> {
+  const places = rows.flatMap((row): Place[] => [
+    row,
+    ...row.cells.map((cell) => ({ ...cell, route: row.route, column: cell.title })),
+  ]);
+  const reasons = [...grouped(places, ({ footnote }) => footnote)].flatMap(([number, same]) => {
+    const text = footnotes[(number ?? 0) - 1];
+    if (text === undefined) return [];
+    const line = [placesText(same, rows), text.replace(HEADING, "")].filter(Boolean).join(": ");
+    return { line, isAdvice: ADVICE.test(text), marks: same.map(({ mark }) => mark) };
+  });
+  reasons.sort((one, other) => Number(other.isAdvice) - Number(one.isAdvice));
+  const lists = grouped(reasons, ({ marks, isAdvice }) =>
+    (["inconclusive", "skip", isAdvice && "pass"] as const).find((one) => one && marks.includes(one)),
+  );
+  const linesOf = (mark: "inconclusive" | "skip" | "pass") => (lists.get(mark) ?? []).map(({ line }) => line);
+  return { undecided: linesOf("inconclusive"), untested: linesOf("skip"), ofTicks: linesOf("pass") };
+}
+
+/** Such as `user, races of POST /orders`. */
+function placesText(places: readonly Place[], rows: readonly ScoreRow[]): string {
+  const columns = [...new Set(places.flatMap(({ column }) => column ?? []))];
+  const routes = [...new Set(places.map(({ route }) => route))];
+  const ofRoutes = routes.length > NAMED_MAX.routes ? counted(routes.length, "route") : routes.join(" and ");
+  const parts = [columns.length <= NAMED_MAX.columns && columns.join(", "), routes.length < rows.length && ofRoutes];
+  return parts.filter(Boolean).join(" of ");
+}

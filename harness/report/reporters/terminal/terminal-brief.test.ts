@@ -17,11 +17,11 @@ const formatsOf = (report: Report): string[] => [
   htmlReport(report, []),
 ];
 
-test("a pass has at most ten lines however much it has to say, and counts what it leaves out", () => {
+test("a pass fits on a screen however much it has to say, and counts what it leaves out", () => {
   const notes = Array.from({ length: 40 }, (_, index) => `remark ${index}\nmore`);
   const lines = linesOf({ ...passed, notes, weakEvidence: notes.map((message) => ({ message, choices: [] })) });
-  expect(lines.length).toBeLessThanOrEqual(10);
-  expect(lines.join("\n")).toMatch(/--verbose has \d\d more notes$.*^warning: remark 0.*^note: remark 0/ms);
+  expect(lines.length).toBeLessThanOrEqual(24);
+  expect(lines.join("\n")).toMatch(/^warning: remark 0.*^… 37 more warnings.*^note: remark 0.*^… 37 more notes/ms);
 });
 
 test("every format says what was watched, what was not, and how to settle a warning", () => {

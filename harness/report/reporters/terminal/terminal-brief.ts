@@ -1,112 +1,104 @@
-/** The default report for the terminal. It is a summary, whose length does not grow with the number of findings. */
+/**
+ * The default report for the terminal. The first findings come in detail. The last screen is enough to act on: the
+ * scorecard, warnings, what was not tested, one line for each finding, and the verdict.
+ */
 
 import pc from "picocolors";
+import { type NumberedFinding, numberedFindings } from "../../numbered.ts";
 import { isJourneyRun } from "../../parts/report-parts.ts";
 import type { Report } from "../../report.ts";
-import { capitalized } from "../capitalized.ts";
-import { counted } from "../counted.ts";
 import { CHANGES_SHOWN_MAX, knownLines, resultOf } from "../failures/known-text.ts";
+import { type ToldCause, toldCauses } from "../failures/told-causes.ts";
+import { isOnlyAssumed } from "../fit-rows.ts";
 import { printable } from "../printable.ts";
-import { routeListLines } from "../route-list-lines.ts";
-import { type Scorecard, withoutScorecard } from "../scorecard.ts";
+import { scorecardOf, withoutScorecard } from "../scorecard.ts";
 import { selectionLines } from "../selection-lines.ts";
-import { fittedLines, SUMMARY_LINES_MAX } from "../short-scorecard.ts";
-import { stateLines } from "../state-lines.ts";
-import { watchedText } from "../watched-text.ts";
-import { otherLines, worstLines } from "./brief-failures.ts";
-import { briefCauses, briefNotes } from "./brief-notes.ts";
-import { briefQuestions } from "./brief-questions.ts";
-import { type Lines, OUTPUT_LINES_MAX, type Section, sharedRoom } from "./shared-room.ts";
+import { acceptLines } from "./accept-lines.ts";
+import { worstLines } from "./brief-failures.ts";
+import { briefNotes, few } from "./brief-notes.ts";
+import { briefQuestion, questionHead } from "./brief-questions.ts";
+import { bareScorecard, briefScorecard } from "./brief-scorecard.ts";
+import type { Lines } from "./shared-room.ts";
 import type { TerminalOptions } from "./terminal.ts";
-import { secretLines } from "./terminal-cause.ts";
+import { causeLine, limitLines, secretLines } from "./terminal-cause.ts";
 import { fitLines } from "./terminal-fit.ts";
-import { footnoteLines, gridLines, legendText } from "./terminal-scorecard.ts";
+import { gridLines, legendLines } from "./terminal-scorecard.ts";
 import type { Colors } from "./terminal-style.ts";
-import { harmLines, keyLines, obstacleLines, summaryLines, titleLine } from "./terminal-summary.ts";
-import { fits, LINE_CHARACTERS_MAX } from "./wrapped.ts";
+import { keyLines, reasonLines, titleLine, verdictLines } from "./terminal-summary.ts";
+import { LINE_CHARACTERS_MAX, paragraph } from "./wrapped.ts";
 
-/** `usedLines`: how many lines the command prints beside this report. */
-export function briefReport(given: Report, options: TerminalOptions, usedLines = 0): string {
+/** How many findings come in detail, and how many failures that do not fail the run get a line. */
+const SHOWN_MAX = { failures: 3, questions: 5, tolerated: 3 };
+/** A longer failure loses the steps that are furthest from its harm. */
+const FAILURE_LINES_MAX = 36;
+/** Questions that are this short together stand in the list of findings, and are not printed twice. */
+const QUESTION_LINES_MAX = 16;
+
+export function briefReport(given: Report, options: TerminalOptions): string {
   const report = printable(given);
   const colors = pc.createColors(options.color);
   const result = options.result ?? resultOf(report);
-  const isGate = result === "pass" && report.known !== undefined;
-  const { card, notes, hidden } = briefNotes(report, result, options, colors);
-  const [worst, ...others] = briefCauses(report).filter(({ isAdvice, isKnown }) => !isAdvice && !isKnown);
-  const changes = knownLines(report, CHANGES_SHOWN_MAX).map((line) => colors.bold(line));
-  const summary = summaryLines(report, result, options, colors);
-  const fixed = {
-    secrets: worst ? secretLines(report, options, colors) : [],
-    titles: titleLines(report, card, colors),
-    watched: [watchedLine(report, hidden, colors)],
-    notes,
-    page: options.page === undefined ? [] : [`report: ${options.page}`],
-    verdict: summary.slice(report.resume ? -2 : -1),
-  };
-  const room = (isGate ? SUMMARY_LINES_MAX : OUTPUT_LINES_MAX) - usedLines - Object.values(fixed).flat().length;
-  const shown = sharedRoom(room, {
-    reasons: section(3, summary.slice(0, -fixed.verdict.length)),
-    obstacles: section(2, (isGate && report.known?.untested ? [] : obstacleLines(report, options)).map(colors.yellow)),
-    changes: section(4, changes.length > 0 ? [...changes, ""] : []),
-    questions: { share: 8, linesIn: (lines) => briefQuestions(report, lines, worst !== undefined).map(colors.yellow) },
-    harms: section(6, result === "pass" ? [] : harmAndKeyLines(report, colors)),
-    fit: section(6, fitLines(report, colors)),
-    others: { share: 7, linesIn: (lines) => otherLines(others, lines, options, colors) },
-    worst: { share: 36, linesIn: (lines) => (worst ? worstLines(worst, lines, options, colors) : []) },
-    card: { share: 12, linesIn: (lines) => fittedLines(card, lines, (one) => cardLines(one, colors)) },
-    selection: section(8, selectionLines(report)),
-    routeList: section(3, routeListLines(report)),
-    states: section(2, stateLines(report)),
-  });
-  const lines = [
-    [shown.changes, shown.worst, shown.others, fixed.secrets],
+  const linesOf = (texts: Lines): Lines => texts.flatMap((one) => paragraph(one, options.width));
+  // `fitLines` lists the broken promises that the run only assumed.
+  const findings = numberedFindings(report).filter((one) => !("failure" in one && isOnlyAssumed(report, one.failure)));
+  const whole = briefScorecard(scorecardOf(report));
+  const card = bareScorecard(whole, findings.length > 0);
+  const failures = findings.filter((one) => "failure" in one);
+  const questions = findings.filter((one) => "question" in one);
+  const asked = questions
+    .slice(0, SHOWN_MAX.questions)
+    .map((one) => briefQuestion(report, one, { ...options, hasTrace: one === findings[0] }, colors));
+  const isAskedInList = asked.length === questions.length && asked.flat().length <= QUESTION_LINES_MAX;
+  const blocks = [
+    ...failures.slice(0, SHOWN_MAX.failures).map((one) => failureLines(report, one, options, colors)),
+    failures.length > 0 ? secretLines(report, options, colors) : [],
+    ...(isAskedInList ? [] : asked),
     [
-      fixed.titles,
-      shown.card,
-      shown.selection,
-      shown.routeList,
-      shown.states,
-      fixed.watched,
-      shown.harms,
-      fixed.notes,
-      shown.fit,
-      shown.obstacles,
+      titleLine(report, colors),
+      ...linesOf(selectionLines(report)),
+      ...withoutScorecard(report),
+      ...gridLines(card, colors, options.width ?? LINE_CHARACTERS_MAX),
+      ...legendLines(card, colors),
     ],
-    [shown.questions, fixed.page, shown.reasons, fixed.verdict],
+    ...briefNotes(report, whole, result, options, colors),
+    report.reconciliation.unresolved.length > 0 ? keyLines(report, colors) : [],
+    fitLines(report, colors),
+    linesOf([...knownLines(report, CHANGES_SHOWN_MAX, true), ...toleratedLines(report, options, colors)]),
+    [
+      ...linesOf(failures.map((one) => causeLine({ ...one.failure, number: one.number }, options, colors))),
+      ...(isAskedInList ? asked.flat() : questions.flatMap((one) => questionHead(one, options.width, colors))),
+    ],
+    [
+      ...(options.page === undefined ? [] : [`report: ${options.page}`]),
+      ...(options.details === undefined ? [] : [`all details: ${options.details}`]),
+      ...linesOf(reasonLines(report, result, true)).map(colors.yellow),
+      ...verdictLines(report, result, options, colors),
+    ],
   ];
-  return `${lines.flat(2).join("\n")}\n`;
+  const texts = blocks.map((lines) => lines.join("\n").replace(/^\n+|\n+$/g, ""));
+  return `${texts.filter(Boolean).join("\n\n")}\n`;
 }
 
-function section(share: number, lines: Lines): Section {
-  return { share, linesIn: () => lines };
-}
-
-function cardLines(card: Scorecard, colors: Colors): Lines {
-  return [...gridLines(card, colors, true), ...footnoteLines(card, LINE_CHARACTERS_MAX)];
-}
-
-function harmAndKeyLines(report: Report, colors: Colors): Lines {
+function failureLines(
+  report: Report,
+  { failure, number, answers }: NumberedFinding & { readonly failure: ToldCause },
+  options: TerminalOptions,
+  colors: Colors,
+): Lines {
+  const cause = { ...failure, number };
+  // The command says once how to accept any failure for now.
+  const own = answers.filter(({ word }) => word !== "known");
   return [
-    ...(isJourneyRun(report) ? [] : harmLines(report, colors)),
-    ...(report.reconciliation.unresolved.length === 0 ? [] : keyLines(report, colors)),
+    ...worstLines(cause, FAILURE_LINES_MAX, options, colors).slice(0, -1),
+    ...acceptLines(report, { number, answers: own }, options.width),
   ];
 }
 
-function titleLines(report: Report, card: Scorecard, colors: Colors): Lines {
-  const [title, legend] = [titleLine(report, colors), `    ${legendText(card, colors)}`];
-  if (card.legend.length === 0) return [title, ...withoutScorecard(report)];
-  return fits(title + legend) ? [title + legend] : [title, legend];
-}
-
-/**
- * `hidden` is the number of notes that only `--verbose` shows. If the table names make the line too long, their count
- * is shown instead.
- */
-function watchedLine(report: Report, hidden: number, colors: Colors): string {
-  const checked = report.invariants.find(({ id }) => id === "ends-as-clean-sequence")?.checked;
-  const trials = isJourneyRun(report) && checked ? ` (${counted(checked, "trial")})` : "";
-  const more = hidden === 0 ? "" : colors.dim(`. --verbose has ${counted(hidden, "more note")}`);
-  const lineOf = (text: string): string => `${report.routes?.length ? capitalized(text) : text}${trials}${more}`;
-  const named = lineOf(watchedText(report));
-  return fits(named) || !isJourneyRun(report) ? named : lineOf(watchedText(report, true));
+/** What was found, and fails nothing. With `--against`, `knownLines` has the old failures of journeys. */
+function toleratedLines(report: Report, options: TerminalOptions, colors: Colors): Lines {
+  const causes = toldCauses(report)
+    .filter((one) => !isOnlyAssumed(report, one))
+    .filter(({ isAdvice, isKnown }) => isAdvice || (isKnown && !(report.against && isJourneyRun(report))));
+  const lines = causes.map((one) => causeLine(one, options, colors));
+  return [...few(lines, SHOWN_MAX.tolerated, "accepted failure"), ...limitLines(report, colors)];
 }

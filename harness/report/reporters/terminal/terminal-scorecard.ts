@@ -3,51 +3,55 @@
 import { KEY_HEADINGS, type KeyRow } from "../key-table.ts";
 import { MEANINGS, type Scorecard, type ScoreRow } from "../scorecard.ts";
 import { type Colors, mark } from "./terminal-style.ts";
-import { hanging, LINE_CHARACTERS_MAX } from "./wrapped.ts";
+import { hanging } from "./wrapped.ts";
 
 /** The width before a route's name: the indent, its result mark, and a space. */
 const MARGIN = 4;
-/**
- * How many characters a route name may extend under the first column heading. There is room because the marks are
- * centred.
- */
-const OVERLAP = 2;
+/** The space after the longest name. */
+const GAP = 2;
+/** A longer name gets a line of its own, however wide the terminal is. */
+const NAME_CHARACTERS_MAX = 56;
 /** The maximum width of the result column in the key table, so that the routes column stays on screen. */
 const RESULT_CHARACTERS_MAX = 40;
-
-/** The maximum width of the name column with `--verbose`, which does not limit line length. */
-const NAME_CHARACTERS_MAX = 56;
+/** The width of a column whose heading shares the room of its neighbour. No heading is twice as wide. */
+const NARROW_CHARACTERS = 4;
 
 interface Layout {
-  /** The number of spaces between two headings. */
-  readonly gap: number;
-  readonly repeat: "words" | "short";
+  /** One line, or two in which the headings alternate. */
+  readonly headings: readonly string[];
+  /** Each column has `width` characters, and its mark follows `indent` spaces. */
+  readonly columns: readonly { readonly indent: number; readonly width: number }[];
 }
 
-const TIGHTEST: Layout = { gap: 1, repeat: "short" };
-/** The first layout that fits the line width is used. */
-const LAYOUTS: readonly Layout[] = [{ gap: 2, repeat: "words" }, { gap: 1, repeat: "words" }, TIGHTEST];
-
-/** Formats the scorecard grid. A route name that is too long for any layout goes on its own line, above its marks. */
-export function gridLines(card: Scorecard, colors: Colors, isBrief = false): readonly string[] {
-  const { rows, columns, folded } = card;
+/** Uses the widest layout that fits. A name that is too long for any layout goes above its marks. */
+export function gridLines(card: Scorecard, colors: Colors, width = Infinity): readonly string[] {
+  const { rows, folded } = card;
   if (rows.length === 0) return [];
-  const lengths = rows
-    .filter(({ cells }) => isBrief || cells.length === columns.length)
-    .map((row) => nameOf(row).length);
-  const layout = LAYOUTS.find((one) => !isBrief || Math.max(...lengths) <= roomForNames(card, one)) ?? TIGHTEST;
-  const room = isBrief ? roomForNames(card, layout) : NAME_CHARACTERS_MAX;
-  const width = Math.max("route".length + 2 * OVERLAP, ...lengths.filter((one) => one <= room));
-  const headings = `${"route".padEnd(columns.length > 0 ? width - OVERLAP : width)}${titlesOf(card, layout)}${repeatTitle(layout)}`;
+  const titles = card.columns.map(({ title }) => title);
+  const lengths = rows.map((row) => nameOf(row).length);
+  const roomIn = ({ headings }: Layout): number =>
+    Math.min(NAME_CHARACTERS_MAX, width - MARGIN - GAP - Math.max(...headings.map((one) => one.trimEnd().length)));
+  const longest = Math.min(NAME_CHARACTERS_MAX, Math.max(...lengths));
+  // With a narrow gap, `at once` would look like two headings.
+  const joined = titles.map((one) => one.replaceAll(" ", "-"));
+  const layout =
+    [inOneLine(titles, 2), inOneLine(joined, 1)].find((one) => longest <= roomIn(one)) ?? staggered(titles);
+  const names = Math.max("route".length, ...lengths.filter((one) => one <= roomIn(layout))) + GAP;
+  const repeat = rows.some((row) => row.repeat) ? "a repeat" : "";
   return [
-    colors.dim(" ".repeat(MARGIN) + headings),
-    ...rows.flatMap((row) => {
-      const start = `  ${mark(row.mark, colors)} ${nameOf(row).padEnd(width)}`;
-      if (row.cells.length === 0) return `${start}${" ".repeat(layout.gap)}${row.text}`;
-      const marks = marksOf(row, layout, colors);
-      return nameOf(row).length > width ? [start, " ".repeat(MARGIN + width) + marks] : start + marks;
+    ...layout.headings.map((text, index) => {
+      const line = index === 0 ? `${"route".padEnd(names)}${text}${repeat}` : " ".repeat(names) + text;
+      return colors.dim(" ".repeat(MARGIN) + line.trimEnd());
     }),
-    ...(folded === undefined ? [] : [`  ${mark("skip", colors)} ${folded}  ${colors.dim("(--verbose lists all)")}`]),
+    ...rows.flatMap((row) => {
+      const [start, name] = [`  ${mark(row.mark, colors)} `, nameOf(row)];
+      const indent = " ".repeat(MARGIN + names);
+      const [first = "", ...more] =
+        row.cells.length === 0 ? hanging(indent, row.text, width) : [indent + marksOf(row, layout, colors)];
+      const fits = name.length + GAP <= names;
+      return [...(fits ? [start + name + first.slice(MARGIN + name.length)] : [start + name, first]), ...more];
+    }),
+    ...(folded === undefined ? [] : [`  ${mark("skip", colors)} ${folded}`]),
   ];
 }
 
@@ -55,46 +59,35 @@ function nameOf({ route, footnote }: ScoreRow): string {
   return footnote === undefined ? route : `${route} (${footnote})`;
 }
 
-function roomForNames(card: Scorecard, layout: Layout): number {
-  const repeats = [repeatTitle(layout), ...card.rows.map(({ repeat }) => repeat?.[layout.repeat] ?? "")];
-  return (
-    LINE_CHARACTERS_MAX -
-    MARGIN +
-    OVERLAP -
-    titlesOf(card, layout).length -
-    Math.max(...repeats.map(({ length }) => length))
-  );
+function inOneLine(titles: readonly string[], gap: number): Layout {
+  return {
+    headings: [titles.map((one) => one + " ".repeat(gap)).join("")],
+    columns: titles.map(({ length }) => ({ indent: Math.floor((length - 1) / 2), width: length + gap })),
+  };
 }
 
-/**
- * Joins the headings, with a gap on each side. With a narrow gap, `at once` is hyphenated so that it does not look like
- * two headings.
- */
-function titlesOf({ columns }: Scorecard, { gap }: Layout): string {
-  return ["", ...columns.map(({ title }) => (gap === 1 ? title.replaceAll(" ", "-") : title)), ""].join(
-    " ".repeat(gap),
-  );
+function staggered(titles: readonly string[]): Layout {
+  const lineOf = (turn: number): string =>
+    " ".repeat(turn * NARROW_CHARACTERS) +
+    titles.flatMap((one, index) => (index % 2 === turn ? one.padEnd(2 * NARROW_CHARACTERS) : [])).join("");
+  return { headings: [lineOf(0), lineOf(1)], columns: titles.map(() => ({ indent: 0, width: NARROW_CHARACTERS })) };
 }
 
-function repeatTitle({ gap }: Layout): string {
-  return gap === 1 ? "repeat" : "a repeat";
-}
-
-function marksOf({ cells, repeat }: ScoreRow, layout: Layout, colors: Colors): string {
-  const gap = " ".repeat(layout.gap);
-  const texts = cells.map(({ title: { length }, mark: state, footnote = "" }) => {
-    const before = Math.floor((length - 1) / 2);
-    return `${gap}${" ".repeat(before)}${mark(state, colors)}${String(footnote).padEnd(length - before - 1)}`;
+function marksOf({ cells, repeat }: ScoreRow, { columns }: Layout, colors: Colors): string {
+  const texts = cells.map(({ mark: state, footnote = "" }, index) => {
+    const { indent = 0, width = 0 } = columns[index] ?? {};
+    return `${" ".repeat(indent)}${mark(state, colors)}${String(footnote).padEnd(width - indent - 1)}`;
   });
-  return `${texts.join("").slice(OVERLAP)}${gap}${repeat?.[layout.repeat] ?? ""}`.trimEnd();
+  return `${texts.join("")}${repeat ?? ""}`.trimEnd();
 }
 
-export function legendText({ legend }: Scorecard, colors: Colors): string {
-  return legend.map((one) => `${mark(one, colors)} ${colors.dim(MEANINGS[one])}`).join("  ");
+export function legendLines({ legend }: Scorecard, colors: Colors): readonly string[] {
+  const texts = legend.map((one) => `${mark(one, colors)} ${colors.dim(MEANINGS[one])}`);
+  return texts.length === 0 ? [] : [" ".repeat(MARGIN) + texts.join("  ")];
 }
 
-export function footnoteLines({ footnotes }: Scorecard, width = Infinity): readonly string[] {
-  return footnotes.flatMap((text, index) => hanging(`${String(index + 1).padStart(MARGIN - 1)} `, text, width));
+export function footnoteLines({ footnotes }: Scorecard): readonly string[] {
+  return footnotes.map((text, index) => `${String(index + 1).padStart(MARGIN - 1)} ${text}`);
 }
 
 export function keyTableLines(rows: readonly KeyRow[], colors: Colors): readonly string[] {

@@ -2,20 +2,22 @@
 
 import { exitCodeOf } from "../../../core/exit.ts";
 import { contractText } from "../../contract-text.ts";
-import { hasContract, isJoined, isJourneyRun } from "../../parts/report-parts.ts";
+import { numberedFindings } from "../../numbered.ts";
+import { hasContract, isJoined } from "../../parts/report-parts.ts";
 import type { Report } from "../../report.ts";
 import { counted } from "../counted.ts";
-import { knownNoun, stateOf } from "../failures/known-text.ts";
+import { failureNoun, knownNoun, stateOf } from "../failures/known-text.ts";
 import { toldCauses } from "../failures/told-causes.ts";
 import { nextSteps } from "../gaps/next-steps.ts";
 import { obstaclesBesideScorecard, openBesideScorecard } from "../gaps/open-scenarios.ts";
 import { partsLines } from "../parts-text.ts";
-import { askedLines, questionsOf, singleQuestions } from "../questions.ts";
+import { questionLines, questionsOf, singleQuestions } from "../questions.ts";
 import { countsLabel, countsText, knownText } from "../reconciled-keys.ts";
 import { resumeText } from "../resume-text.ts";
-import { routeCounts } from "../route-rows.ts";
+import { routeCounts, trialsIn, workText } from "../route-rows.ts";
 import { summaryRows } from "../summary-rows.ts";
 import { hasRunOutOfTime, isResponsesOnly, selectedNoRoute } from "../watched-text.ts";
+import { acceptLines } from "./accept-lines.ts";
 import { type Ending, lastLine, timeText } from "./last-line.ts";
 import { type Colors, MARKS, mark } from "./terminal-style.ts";
 
@@ -37,9 +39,12 @@ export function harmLines(report: Report, colors: Colors): readonly string[] {
   return rows.map(({ state, label, text }) => `  ${mark(state, colors)} ${label.padEnd(LABEL_CHARACTERS)}${text}`);
 }
 
+/** Each question in full: with the lines for the target file, and the commands that write them. */
 export function openQuestionLines(report: Report, colors: Colors): readonly string[] {
-  return questionsOf(report)
-    .flatMap((one) => askedLines(report, one))
+  return numberedFindings(report)
+    .flatMap((one) =>
+      "question" in one ? [...questionLines(one.question, one.number), ...acceptLines(report, one)] : [],
+    )
     .map(colors.yellow);
 }
 
@@ -71,7 +76,7 @@ export function obstacleLines(report: Report, waited: Ending): readonly string[]
       `--budget ended the run before each route had all its trials${report.resume ? "" : `. ${budgetAdvice(report, waited)}, or use --route or --shard`}`,
     ];
   if (ending !== "done" || scenarios.some(({ skipKind }) => skipKind === "bail")) return [];
-  return obstaclesBesideScorecard(report).map((one) => `inconclusive: ${one}`);
+  return obstaclesBesideScorecard(report);
 }
 
 /** Explains an inconclusive run that has no overall reason, by naming an inconclusive scenario or check. */
@@ -87,62 +92,52 @@ export function inconclusiveReason(
   return [`${counted(count, "scenario")} ${count === 1 ? "is inconclusive:" : "are inconclusive, such as"} ${reason}`];
 }
 
-/**
- * If `result` is not `inconclusive`, the line says "partly inconclusive". Pass null if the reason explains a failure.
- */
-export function reasonLine(reason: string, result: Verdict | null): string {
-  if (result === null) return `failed because ${reason}`;
+export function reasonLine(reason: string, result: Verdict): string {
   return `${result === "inconclusive" ? "" : "partly "}inconclusive because ${reason}`;
 }
 
-const ROUTES_NAMED_MAX = 3;
+/** Why the run has its result. `isBrief` leaves out the reasons that only point to a question of the list above. */
+export function reasonLines(report: Report, result: Verdict, isBrief = false): readonly string[] {
+  const asked = isBrief && report.ending === "done" ? singleQuestions(report.weakEvidence) : [];
+  const reasons = report.reasons.filter(
+    (reason) => !asked.some(({ name = "", message }) => reason === message || reason.includes(name)),
+  );
+  const isByLimit = result === "fail" && (report.known?.result ?? report.verdict) !== "fail";
+  return [
+    ...partsLines(report),
+    ...[...reasons, ...inconclusiveReason(report, result)].map((reason) => reasonLine(reason, result)),
+    ...(isByLimit ? ["failed because a documented limit was seen, and --fail-on-limits is set"] : []),
+  ];
+}
 
-/** Replaces the text of a question with its name, because the report has already printed the question. */
-function withoutRepeat(reason: string, report: Report): string {
-  const routes = singleQuestions(report.weakEvidence).filter(({ repeat }) => repeat);
-  if (routes.length > ROUTES_NAMED_MAX && routes.every(({ name = "" }) => reason.includes(name)))
-    return `the questions about the repeats of ${routes.length} routes are open`;
-  const question = questionsOf(report).find(({ message }) => message === reason);
-  return question === undefined ? reason : `the question about ${question.name} is open`;
+export function verdictLines(report: Report, result: Verdict, ending: Ending, colors: Colors): readonly string[] {
+  const isCutShort = report.ending === "interrupted" || hasRunOutOfTime(report);
+  const isBlind = isResponsesOnly(report) && !isCutShort && !selectedNoRoute(report);
+  const trials = trialsIn(report);
+  const figures = [
+    ...(trials === undefined ? [checkFigures(report, result)] : [routeCounts(report), findingCounts(report)]),
+    isBlind && "judged responses only",
+    `${workText(report)} in ${timeText(report, ending)}`,
+  ];
+  return [
+    ...(report.resume ? [`${resumeText(report)} ${report.resume}`] : []),
+    lastLine(report, ending.exitCode ?? exitCodeOf(result), figures.filter(Boolean).join("; "), colors),
+  ];
+}
+
+/** Such as `2 failures, 1 question`. Empty if there is neither. */
+function findingCounts(report: Report): string {
+  const questions = questionsOf(report).length;
+  const failures = numberedFindings(report).length - questions;
+  return [failures > 0 && counted(failures, failureNoun(report)), questions > 0 && counted(questions, "question")]
+    .filter(Boolean)
+    .join(", ");
 }
 
 const VERDICT_WORDS = { inconclusive: "inconclusive", skip: "skipped" };
 
-export function summaryLines(report: Report, result: Verdict, ending: Ending, colors: Colors): string[] {
-  const isCutShort = report.ending === "interrupted" || hasRunOutOfTime(report);
-  const scope = isResponsesOnly(report) && !isCutShort && !selectedNoRoute(report) ? "; judged responses only" : "";
-  const counts = isJourneyRun(report) ? routeFigures(report) : checkFigures(report, result);
-  const figures = `${counts}${scope}; ${report.attempts} attempts in ${timeText(report, ending)}`;
-  const byLimit: readonly string[] =
-    result === (report.known?.result ?? report.verdict)
-      ? []
-      : ["a documented limit was seen, and --fail-on-limits is set"];
-  return [
-    ...partsLines(report),
-    ...[...report.reasons, ...byLimit, ...inconclusiveReason(report, result)].map((reason) =>
-      colors.yellow(reasonLine(withoutRepeat(reason, report), byLimit.includes(reason) ? null : result)),
-    ),
-    ...(report.resume ? [`${resumeText(report)} ${report.resume}`] : []),
-    lastLine(report, ending.exitCode ?? exitCodeOf(result), figures, colors),
-  ];
-}
-
-/** Such as `4 routes: 1 failed, 3 passed; 2 failures`. */
-function routeFigures(report: Report): string {
-  const causes = toldCauses(report);
-  const advised = causes.filter(({ isAdvice }) => isAdvice).length;
-  const known = causes.filter(({ isAdvice, isKnown }) => isKnown && !isAdvice).length;
-  const fresh = causes.length - advised - known;
-  const noun = report.known === undefined ? "failure" : "new failure";
-  const failures = [
-    fresh === 0 ? `no ${noun}` : counted(fresh, noun),
-    known > 0 && counted(known, knownNoun(report)),
-    advised > 0 && `${advised} not as recommended`,
-  ];
-  return `${routeCounts(report)}; ${failures.filter(Boolean).join(", ")}`;
-}
-
-function checkFigures(report: Report, result: Verdict): string {
+/** Takes the place of the routes in a report without a scorecard, such as that of a client. */
+export function checkFigures(report: Report, result: Verdict): string {
   const count = (verdict: Verdict): number =>
     report.invariants.filter((invariant) => invariant.verdict === verdict).length;
   const broken = report.invariants.filter(({ verdict, level }) => verdict === "fail" && level === "must");

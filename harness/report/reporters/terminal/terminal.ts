@@ -5,10 +5,10 @@ import { textsFromParts } from "../../parts/report-parts.ts";
 import type { Report } from "../../report.ts";
 import { counted } from "../counted.ts";
 import { knownLines, resultOf, stateOf } from "../failures/known-text.ts";
-import { toldCauses } from "../failures/told-causes.ts";
 import { foldedSkips } from "../gaps/folded-skips.ts";
 import { gapsOf } from "../gaps/gaps.ts";
 import { keyRows } from "../key-table.ts";
+import { numberedCauses } from "../numbered-causes.ts";
 import { printable } from "../printable.ts";
 import { proofOfRun } from "../proof-table.ts";
 import { remarksOf, remarkText } from "../remarks.ts";
@@ -21,16 +21,18 @@ import type { Ending } from "./last-line.ts";
 import { proofLines } from "./proof-terminal.ts";
 import { type CauseOptions, causeLines, limitLines, secretLines } from "./terminal-cause.ts";
 import { fitLines } from "./terminal-fit.ts";
-import { footnoteLines, gridLines, keyTableLines, legendText } from "./terminal-scorecard.ts";
+import { footnoteLines, gridLines, keyTableLines, legendLines } from "./terminal-scorecard.ts";
 import { type Colors, mark } from "./terminal-style.ts";
 import {
+  checkFigures,
   harmLines,
   keyLines,
   nextStepLines,
   obstacleLines,
   openQuestionLines,
-  summaryLines,
+  reasonLines,
   titleLine,
+  verdictLines,
 } from "./terminal-summary.ts";
 
 /** A reason longer than this is printed only once. Later lines refer to the first scenario that has it. */
@@ -42,11 +44,14 @@ export interface TerminalOptions extends CauseOptions, Ending {
   readonly result?: Report["verdict"] | undefined;
   /** True if the user selected scenarios with `--only` or `--except`. */
   readonly isNarrowed?: boolean;
+  /** The command that prints the stored run in full. */
+  readonly details?: string;
 }
 
 export function terminalReport(given: Report, options: TerminalOptions): string {
   const report = printable(given);
   const colors = pc.createColors(options.color);
+  const result = options.result ?? resultOf(report);
   const lines = [
     ...knownLines(report).map((line) => colors.bold(line)),
     ...head(report, options, colors),
@@ -60,7 +65,8 @@ export function terminalReport(given: Report, options: TerminalOptions): string 
     ...openQuestionLines(report, colors),
     ...(report.verdict === "fail" ? [] : nextStepLines(report, options, colors)),
     ...fitLines(report, colors),
-    ...summaryLines(report, options.result ?? resultOf(report), options, colors),
+    ...reasonLines(report, result).map(colors.yellow),
+    ...verdictLines(report, result, options, colors),
   ];
   return `${lines.join("\n")}\n`;
 }
@@ -73,12 +79,12 @@ function head(report: Report, options: TerminalOptions, colors: Colors): string[
     watchedText(report),
     ...withoutScorecard(report),
     ...gridLines(card, colors),
-    ...(card.legend.length > 0 ? [`    ${legendText(card, colors)}`] : []),
+    ...legendLines(card, colors),
     ...footnoteLines(card),
     ...keyTableLines(keyRows(report), colors),
     ...selectionLines(report, true),
     ...stateLines(report),
-    ...obstacleLines(report, options),
+    ...obstacleLines(report, options).map((one) => `inconclusive: ${one}`),
   ];
   lines.push(...textsFromParts(report, ({ race }) => (race ? [raceLine(race)] : [])));
   lines.push(...remarksOf(report).map(remarkText));
@@ -125,7 +131,8 @@ function invariants(report: Report, colors: Colors): string[] {
           : (reasons[0] ?? "");
     return `  ${mark(stateOf(report, verdict, "invariant", id), colors)} ${id.padEnd(width(report.invariants))}  ${colors.dim(why)}`;
   });
-  return [colors.bold("Checks"), ...lines, ""];
+  const sum = `  ${checkFigures(report, resultOf(report))}; ${report.attempts} requests were sent`;
+  return [colors.bold("Checks"), ...lines, sum, ""];
 }
 
 function gapLines(report: Report, colors: Colors): string[] {
@@ -138,7 +145,7 @@ function gapLines(report: Report, colors: Colors): string[] {
 
 export function failures(report: Report, options: TerminalOptions, colors: Colors): string[] {
   const limits = limitLines(report, colors);
-  const causes = toldCauses(report);
+  const causes = numberedCauses(report);
   return [
     ...causes.flatMap((cause) => causeLines(cause, options, colors)),
     ...(limits.length === 0 ? [] : [...limits, ""]),

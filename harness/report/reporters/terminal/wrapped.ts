@@ -1,12 +1,15 @@
 /** Wraps text to the width of the brief report. */
 
+/** The width of tables and traces if the output is no terminal. */
 export const LINE_CHARACTERS_MAX = 100;
+const CONTINUED = "  ";
 
 /**
  * Matches text that must not be split. Users copy code in backticks and the text after an arrow. No line may start with
- * `::`, because GitHub Actions would read it as a command.
+ * `::`, because GitHub Actions would read it as a command. A method stays with its path, and a finding's number with the
+ * last word.
  */
-const WORD = /→ .*|(?:`[^`]*`| +::|\S)+/g;
+const WORD = /→ .*|(?:`[^`]*`| +::|(?<=\b[A-Z]+) (?=\/)| +(?=\[\d+\]$)|\S)+/g;
 
 export function wrapped(text: string, width: number): readonly string[] {
   if (text.length <= width) return [text];
@@ -26,7 +29,8 @@ export function hanging(start: string, text: string, width: number): readonly st
   );
 }
 
-/** Whether the line fits the width, ignoring colour codes. */
-export function fits(line: string): boolean {
-  return line.replace(/\p{Cc}\[\d+m/gu, "").length <= LINE_CHARACTERS_MAX;
+/** Continues in lines that are indented further. Output to a file or a pipe has no width, and keeps one line. */
+export function paragraph(text: string, width = Infinity, indent = ""): readonly string[] {
+  const lines = wrapped(text, width - indent.length - CONTINUED.length);
+  return lines.map((line, index) => indent + (index === 0 ? "" : CONTINUED) + line);
 }
