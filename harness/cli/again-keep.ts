@@ -43,7 +43,7 @@ export async function debugFailure(replay: RecordedViolation, options: Repeating
         if (replay.violation.route && replay.ofRecipe && !playAgain)
           throw new TestFailure(
             "usage",
-            `the journey no longer has a clean play of ${replay.violation.route.name}: run all of it again`,
+            `the journey no longer has a baseline of ${replay.violation.route.name}: run all of it again`,
           );
         await handOver(stage, { ...session, before: [...session.before, ...played] }, directory, journeys, playAgain);
       };

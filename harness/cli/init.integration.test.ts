@@ -38,10 +38,10 @@ test(
     expect(routes.flatMap(({ route, result }) => (result === "fail" ? route : []))).toEqual(["POST /payouts"]);
     expect(stderr.match(/^starting the replicas|^recording client$/gm), stderr).toHaveLength(2);
     expect(stderr).toMatch(
-      /held duplicates: POST \/charges\n\[\d+ cells? done, \d+ left, about \d+ \w+\] clean plays: POST \/payouts/,
+      /held duplicates: POST \/charges\n\d+ %, \d+ of \d+ routes? done, about \d+ \w+ left: baselines: POST \/payouts/,
     );
-    expect(stderr).not.toContain("clean plays: POST /login");
-    expect(stderr).toMatch(/the time of each phase:\n.* start\n.* recording\n.* clean plays\n/);
+    expect(stderr).not.toContain("baselines: POST /login");
+    expect(stderr).toMatch(/the time of each phase:\n.* start\n.* recording\n.* baselines\n/);
     const { dependencies } = parse(await readFile(join(directory, "target.yaml"), "utf8"));
     expect([dependencies.bank.key, dependencies.mail.key]).toEqual([{ header: "Idempotency-Key" }, undefined]);
   },

@@ -121,7 +121,7 @@ test("keys in memory are tested with a restart before each play, and fail on the
 test("a route that never plays clean is not tested, and prevents a pass", async () => {
   const { code, output } = await forgetful(`await post("/redeem", {}, { "x-code": (await post("/codes")).code });`);
   expect(code, output).toBe(3);
-  expect(output).toMatch(/\? POST \/redeem .*a clean play got 403/s);
+  expect(output).toMatch(/\? POST \/redeem .*a baseline got 403/s);
   expect(output).toContain("journeys.smoke.routes.POST /redeem: untested");
 });
 

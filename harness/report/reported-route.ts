@@ -83,7 +83,7 @@ export const reportedRoute = z.strictObject({
     .number()
     .optional()
     .describe("If the run ended early: an estimate of the time that the remaining trials need"),
-  notCompared: z.array(z.string()).optional().describe("The columns on which its clean plays disagree"),
+  notCompared: z.array(z.string()).optional().describe("The columns on which its baselines disagree"),
   key: z
     .strictObject({
       checks: z.array(

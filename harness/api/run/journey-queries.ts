@@ -11,7 +11,7 @@ export function withoutQueries(target: Target): { readonly target: Target; reado
   return {
     target: { ...target, file },
     notes: [
-      `not checked in journeys: ${names.join(", ")} of the target file. Each trial is compared with a clean play instead`,
+      `not checked in journeys: ${names.join(", ")} of the target file. Each trial is compared with a baseline instead`,
     ],
   };
 }

@@ -19,7 +19,7 @@ export function routeFootprints(group: RouteGroup): WatchedTables["footprints"] 
     operation: group.name,
     name: siteOfDifference(one),
     role: isListedIn(group.rules.ignore, one) ? "ignored" : roleOf(group, one) ? "log" : "effect",
-    seen: "a clean play writes it",
+    seen: "a baseline writes it",
   }));
 }
 

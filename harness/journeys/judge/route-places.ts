@@ -68,7 +68,7 @@ function excusesOf(group: RouteGroup, write: StateDifference, victim?: RouteTria
     return allExcused("it is a queue, so the work of its jobs is judged");
   if (isOfEachTry(group, write.change.place) && !promisesOnce(group) && !isCounted(group, write))
     return allExcused("a repeat that does no other work writes it too");
-  if (group.facts.varying[siteOfDifference(write)]) return allExcused("each clean play writes another value");
+  if (group.facts.varying[siteOfDifference(write)]) return allExcused("each baseline writes another value");
   const isAdded = write.change.kind === "insert" || write.change.kind === "call" || isOtherNumber(group, write);
   const noted = victim && notedDefects(group, victim, write);
   return {

@@ -64,7 +64,7 @@ function resultOf(
   counted: ReadonlyMap<RouteTrial, Assessment>,
 ): TrialResult | undefined {
   const assessment = counted.get(trial) ?? assessmentsOf(group).get(trial);
-  if (assessment === undefined) return doubt(group, `no clean play could be compared with ${trial.words}`);
+  if (assessment === undefined) return doubt(group, `no baseline could be compared with ${trial.words}`);
   const ofProvider = isWrong(assessment) ? undefined : providerDoubtIn(trial, assessment);
   if (ofProvider !== undefined) return ofProvider;
   if (!isWrong(assessment) && hasUnclearRefusal(group, trial))

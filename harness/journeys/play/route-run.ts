@@ -309,7 +309,7 @@ export class RouteRun {
       for (const situation of doubled.recurs ? COMPARING : [])
         this.candidates.leaveOpen(
           { situation, id },
-          `the calls to ${id} were not compared, because clean plays differ in them`,
+          `the calls to ${id} were not compared, because baselines differ in them`,
         );
       if (found && "play" in found) {
         this.trials.push(found.play.record());

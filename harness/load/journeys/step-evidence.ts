@@ -100,7 +100,7 @@ export function contextOf(stage: Stage): JourneyContext {
   const builder = new AttemptBuilder(stage, SCENARIO);
   const sender = new Sender(stage, new PlacedFaults(stage.now), () => builder.nextId());
   const around = (): never => {
-    throw new Error("a clean play has no fault");
+    throw new Error("a baseline has no fault");
   };
   return { ...stage, scenario: SCENARIO, builder, sender, faults: { around } };
 }

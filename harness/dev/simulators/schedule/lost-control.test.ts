@@ -13,7 +13,7 @@ test("a token that expires before the kills is not blamed on the restart", () =>
     { kills: 1 },
     async ({ play, route: { run }, log }) => {
       await play("kills");
-      expect([run.facts.notTested, run.gaps, log]).toEqual([expect.stringContaining("last clean play"), [], []]);
+      expect([run.facts.notTested, run.gaps, log]).toEqual([expect.stringContaining("last baseline"), [], []]);
     },
     EXPIRED,
   ));

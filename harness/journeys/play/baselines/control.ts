@@ -87,7 +87,7 @@ export class ControlRuns {
     target.restarts.areUseless ||= !(await this.passes({ restarts: true }));
     if (target.restarts.areUseless && this.latest?.hasMetRateLimit) throw new ControlLost(RATE_LIMITED);
     if (target.restarts.areUseless)
-      throw new ControlLost("a clean play no longer equals the recording, also after a restart");
+      throw new ControlLost("a baseline no longer equals the recording, also after a restart");
     target.hasMemory = true;
   }
 }

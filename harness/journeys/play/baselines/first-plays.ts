@@ -52,7 +52,7 @@ export async function playFirst(setting: RouteSetting, { ends, lateMs, steps }: 
   // The changes may come from an earlier request's job, so check whether they also happen without any request.
   const unasked = isOwn || changes.length === 0 ? [] : (await playUntil(setting, [], changes, lateMs)).play.end.changes;
   if (isAlike(setting, changes, unasked))
-    return { result: "writes-nothing", reason: "a clean play of it changes nothing" };
+    return { result: "writes-nothing", reason: "a baseline of it changes nothing" };
   const second = await playUntil(setting, [requests.main.name], changes, lateMs, { skipsIds: true });
   if (second.play.open.length > 0) return refused(second);
   comparison.learnNoise(second.play.end.changes, changes);

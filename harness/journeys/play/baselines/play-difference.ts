@@ -19,13 +19,13 @@ export function refusalInWords(play: Play, { request, response }: FixedRequest, 
   const [outcome] = play.outcomes;
   const expired = expiredTokenIn(request);
   const [actual = "", expected = ""] = outcome ? detailsOf(play, outcome, response) : [];
-  return `a clean play got ${outcome && describe(outcome)}${actual}, and the recording got ${describe(response)}${expected}${expired ? `: ${expired}` : `. ${cause}`}`;
+  return `a baseline got ${outcome && describe(outcome)}${actual}, and the recording got ${describe(response)}${expected}${expired ? `: ${expired}` : `. ${cause}`}`;
 }
 
 export function changesInWords(what: string, differences: readonly StateDifference[], cause: string): string {
   const worstFirst = differences.toSorted((one, other) => Number(isSlight(one)) - Number(isSlight(other)));
   const words = [...new Set(worstFirst.map(differenceInWords))].slice(0, NAMED_MAX);
-  return `a clean play differs from ${what}: ${words.join(", and ")}. ${cause}`;
+  return `a baseline differs from ${what}: ${words.join(", and ")}. ${cause}`;
 }
 
 /** The stores are equal in both plays, so the first step that differs follows from something else. */

@@ -65,7 +65,7 @@ export class WorkSearch {
   }
 
   async among(all: readonly JourneyRequest[]): Promise<void> {
-    this.#setting.service.trialWatch?.tell(`time passes: ${routeOfJob(this.job)}`, "clean plays");
+    this.#setting.service.trialWatch?.tell(`time passes: ${routeOfJob(this.job)}`, "baselines");
     const stateOf = (one: JourneyRequest) =>
       `${one.shape} ${one.changes.flatMap((change) => stateColumnsOf(change).map((column) => change.cells[column]))}`;
     const writers = all.filter((one) => writtenRows(one).length > 0);

@@ -247,8 +247,8 @@ export class JourneyRun {
     this.#noteGaps(recorded, all);
     for (const { after } of all) this.target.noise.guesses.noteRecorded(after);
     service.trialWatch?.tell(
-      `${counted(all.length, "request")} recorded. Clean plays show which of them write`,
-      "clean plays",
+      `${counted(all.length, "request")} recorded. Baselines show which of them write`,
+      "baselines",
     );
     return [...all, ...jobs.runs];
   }
@@ -260,7 +260,7 @@ export class JourneyRun {
   ): Promise<readonly JourneyRoute[]> {
     const routes: JourneyRoute[] = [];
     const shown = this.#waiting.find(({ request }) => stretch.includes(request));
-    if (shown) this.service.trialWatch?.tell(`clean plays: ${shown.run.name}`, "clean plays");
+    if (shown) this.service.trialWatch?.tell(`baselines: ${shown.run.name}`, "baselines");
     const writers = await (this.gaps
       ? this.gaps.cleanWriters(this, all, isWanted, stretch)
       : findWriters(this, all, isWanted, stretch));

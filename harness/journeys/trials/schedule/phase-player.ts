@@ -175,7 +175,7 @@ export class PhasePlayer {
       const waits = (one: JourneyRoute): boolean =>
         !one.run.facts.notTested && this.#agenda.listOf(one.run.name).needs(phase) && gets(one, phase, this.#isQuick);
       for (const one of isFirstKill ? this.#routes.filter(waits) : [route])
-        await this.#unlessControlIsLost(one, "last clean play", () => one.run.control());
+        await this.#unlessControlIsLost(one, "last baseline", () => one.run.control());
       if (isFirstKill) this.#restarts = (await keepsSessions(this.#routes.filter(waits))) ? "harmless" : "end-sessions";
     }
     if (run.facts.notTested) return;
