@@ -32,7 +32,8 @@ async function project(steps: string) {
     const journeys = { smoke: { command: "node smoke.mjs", environments: 1, routes } };
     await write("target.yaml", JSON.stringify({ name: "invoices", start, journeys }));
     const { code, stdout, stderr } = await idemproof(words, { directory });
-    return { code, output: stdout + stderr, failures: stdout.match(/^✗.*/gm)?.join("\n") };
+    const unwrapped = (stdout + stderr).replace(/\n {10,}/g, " ");
+    return { code, output: unwrapped, failures: stdout.match(/^✗.*/gm)?.join("\n") };
   };
   return {
     write,
