@@ -8,7 +8,7 @@ import type { Case } from "./case.ts";
 import { type Deed, type Entry, isAt, isChange, isLock, isStatement, type Subject } from "./timeline.ts";
 
 /** More steps stay only if they have a remark, or are requests, responses, or faults. */
-const STEPS_MAX = 12;
+const STEPS_MAX = 10;
 /** The maximum number of identical steps to show from a loop or a poll. */
 const EQUAL_STEPS_MAX = 2;
 
