@@ -95,7 +95,7 @@ function referenceLines(cause: ToldCause, { page }: CauseOptions): readonly Line
   ];
 }
 
-export function labelled(lines: readonly Line[]): string[] {
+function labelled(lines: readonly Line[]): string[] {
   return lines.map(([label, text]) => labelOf(label) + text);
 }
 
@@ -103,7 +103,7 @@ function labelOf(label: string): string {
   return `    ${label.padEnd(9)} `;
 }
 
-export function causeHeadline(cause: ToldCause, options: CauseOptions, colors: Colors): string {
+function causeHeadline(cause: ToldCause, options: CauseOptions, colors: Colors): string {
   const words = cause.lead.route ? cause.title : headline(cause, options);
   return `${markOf(cause, colors)} ${headlinePrefix(cause)}${words}${standingText(cause)}`;
 }
