@@ -44,8 +44,8 @@ function linesOf(file: string, { root, startedAt }: Project): readonly string[] 
   return readFileSync(path, "utf8").replaceAll("\t", "  ").split(/\r?\n/);
 }
 
-/** Code may hold secrets that the run has never seen, so their names and shapes count too. */
-function withoutSecrets(lines: readonly string[], known: readonly string[]): readonly string[] {
+/** Code and errors may hold secrets that the run has never seen, so their names and shapes count too. */
+export function withoutSecrets(lines: readonly string[], known: readonly string[]): readonly string[] {
   const named = [...lines.join(" ").matchAll(NAMED_TEXT)].flatMap(([, name = "", , text = ""]) =>
     isSecretName(name, false) || SECRET_VARIABLE.test(name.toLowerCase()) ? text : [],
   );
