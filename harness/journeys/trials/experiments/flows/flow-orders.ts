@@ -76,7 +76,8 @@ export function comparedWithTurns(two: ReadyFlows, interleaved: Order): FlowEnd 
  * count tells the search for limits where to try a race, and decides no verdict. So it may use a column's name.
  */
 export function bookedIn(two: ReadyFlows, order: Order): number {
-  return bookersIn(two, order, { accepts: "all", isFixed: isState }).length;
+  // After an edit, a value that did not differ before it shows the limit, as a place on a waiting list does.
+  return bookersIn(two, order, { accepts: two.ownColumns ? "numbers" : "all", isFixed: isState }).length;
 }
 
 export function bookedInTurn(two: ReadyFlows): number {
