@@ -61,7 +61,7 @@ test("a waiting list, a lost discount, a refusal, a later refusal, and an optimi
   const { violations, stdout } = await run(flowsProject(true));
   expect(violations).toEqual([]);
   expect(stdout).toContain("a whole second flow with 29 more rows in enrolments");
-  expect(stdout).not.toMatch(/no second flow ran|staleRead/);
+  expect(stdout).not.toMatch(/second customer did not run|staleRead/);
 });
 
 test("broken flows whose fields have unknown names get no tick", async () => {

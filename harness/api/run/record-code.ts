@@ -20,6 +20,7 @@ export function withRecordedCode(judgement: Judgement, { target, secrets, journa
     // Known failures may split a cause, so each of its trials may lead a finding.
     ...toldCauses(report).flatMap((cause) => [sourceOf(cause), ...cause.others.map(({ route }) => route?.source)]),
     ...(report.weakEvidence ?? []).flatMap((one) => one.joins ?? one).map(({ repeat }) => repeat?.source),
+    ...(report.since?.unrunWrites ?? []).map(({ file, line }) => [{ file, line }]),
   ];
   const lines = sources.flatMap((source) => source?.[0] ?? []);
   const project = { root: rootOf(target), secrets, startedAt: Date.parse(history.run.startedAt) };

@@ -23,7 +23,7 @@ export async function tryKills({ run, requests, baselines }: JourneyRoute, exten
   for (const plan of plans.filter((one) => one.settledBy && needed.some(({ words }) => words === one.words)))
     run.candidates.leaveOpen(
       run.candidateOf(plan),
-      "--quick leaves out the crash at a step where an error went wrong. Run without it",
+      "--quick skips the crash at a step that already fails after an error. Run without it",
     );
   // An unseen write may precede the only commit, so a kill there may leave something behind.
   if (!isObserved(handler) || (toPlay(plans).length === 0 && hasUnseenWrites(handler, changes, run.records)))

@@ -65,7 +65,8 @@ export const tryFlows: Phase = async (route, { isQuick }) => {
     if (rule) candidates.settle(name, rule);
     const { hasFailed, problem, doubt } = rule ? {} : await tryFlow(route, flow, breaches);
     if (hasFailed) rule = HAS_FAILED;
-    else if (problem) candidates.leaveOpen(name, `no second flow ran after ${flow.early.route}: ${problem}`);
+    else if (problem)
+      candidates.leaveOpen(name, `the requests of a second customer did not run after ${flow.early.route}: ${problem}`);
     else if (doubt) candidates.leaveOpen(name, `${doubt}. ${adviceFor(route)}`);
   }
   if (breaches[0] && !rule) askAbout(route, breaches[0]);
