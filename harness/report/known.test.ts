@@ -73,6 +73,7 @@ test("a reason in the words of an older release is still known", () => {
   const open = (reason: string): Report => ({ ...ran(1), verdict: "inconclusive", reasons: [reason] });
   const then = open("every operation was answered alike and no answer says that it is a replay");
   expect(comparedWith(open("every operation got the same response"), [then]).result).toBe("pass");
+  expect(comparedWith(open("a baseline got 403"), [open("a clean play got 403")]).result).toBe("pass");
   expect(comparedWith(open("every scenario was skipped"), [then]).result).toBe("inconclusive");
 });
 
