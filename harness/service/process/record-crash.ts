@@ -3,8 +3,8 @@ import { readFileSync } from "node:fs";
 import { dirname, relative } from "node:path";
 import { stripVTControlCharacters } from "node:util";
 import { orElse } from "../../core/or-else.ts";
-import { redacted } from "../../model/target/secrets.ts";
 import type { RunContext } from "../run-context.ts";
+import { withoutSecrets } from "../trace/source-excerpts.ts";
 import { exitInWords } from "./exit-in-words.ts";
 import { isErrorLine } from "./log-errors.ts";
 import type { KeptProcess } from "./reaper.ts";
@@ -23,7 +23,10 @@ export function recordCrash({ journal, now, secrets }: Recording, process: KeptP
     request: request || undefined,
     exit: exitInWords(process.exit),
     log: relative(dirname(journal.path), process.log),
-    ...(found && { error: redacted(found.text, secrets).slice(0, ERROR_CHARACTERS_MAX), line: found.line }),
+    ...(found && {
+      error: withoutSecrets([found.text], secrets).join("").slice(0, ERROR_CHARACTERS_MAX),
+      line: found.line,
+    }),
   };
   journal.record({ type: "crashed", at: now(), crash });
 }
