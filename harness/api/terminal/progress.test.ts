@@ -100,3 +100,12 @@ test("a log says what the run waits for and how far that is, and repeats no line
   const beats = [50, 80].map((seconds) => `still running after ${seconds} s: 20 packages`);
   expect(lines).toEqual(["0 packages", "10 packages", "20 packages", ...beats]);
 });
+
+test("a journey counts its finished routes", () => {
+  vi.stubEnv("IDEMPROOF_VERBOSE", "0");
+  const lines: string[] = [];
+  const progress = progressOn({ columns: 80, write: (text) => lines.push(text) });
+  progress.cells({ done: 9, left: 9, routes: { done: 1, all: 2 }, leftMs: 20_000 }, "");
+  progress.end();
+  expect(lines).toEqual(["50 %, 1 of 2 routes done, about 20 s left\n"]);
+});

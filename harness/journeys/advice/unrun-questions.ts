@@ -17,7 +17,7 @@ export function unrunQuestions(history: RunHistory): readonly Warning[] {
 function messageOf(write: UnrunWrite): string {
   const { file, line, calls, isAssignment, effect, within, condition, nearestRequest, routes } = write;
   return [
-    `${file}:${line}${within ? ` (${within})` : ""} is new, and never ran`,
+    `${file}:${line}${within ? ` (${within})` : ""} has new code that never ran`,
     `It ${isAssignment ? "sets" : "calls"} \`${calls}\`${condition ? ` under \`${condition}\`` : ""}, which ${effect}`,
     routes ? `Let the test send ${routes.join(" or ")}` : "Let the test reach it",
     ...(nearestRequest ? [`The nearest request is ${nearestRequest}`] : []),

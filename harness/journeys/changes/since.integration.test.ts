@@ -85,7 +85,8 @@ test("a new write that never runs is a question in each report, until its line a
   const asked = { code: 3, stdout: expect.stringMatching(/^question: server.cjs:6 \(POST \/gifts\) is new/m) };
   expect(await run()).toMatchObject(asked);
   expect(await idemproof(["check", "reports/latest"], { directory })).toMatchObject(asked);
-  for (const file of ["report.md", "report.html", "junit.xml"]) expect(report(file)).toContain("is new, and never ran");
+  for (const file of ["report.md", "report.html", "junit.xml"])
+    expect(report(file)).toContain("has new code that never ran");
   const { questions, since } = JSON.parse(report("summary.json"));
   expect(since.unrunWrites).toMatchObject([{ file: "server.cjs", line: 6, effect: "writes fees" }]);
   write("target.yaml", `${FILES["target.yaml"]}${questions[0].answers[0].line}\n`);

@@ -9,7 +9,7 @@ export const unrunWriteSchema = z.strictObject({
   isAssignment: z.literal(true).optional().describe("`calls` is a field of a model, which the block sets"),
   effect: z.string().describe("What that does, such as `writes wallets`"),
   within: z.string().optional().describe("Its function, or the route that its handler declares"),
-  condition: z.string().optional().describe("The branch that leads to it, such as `if (body.giftWrap)`"),
+  condition: z.string().optional().describe("The branches that lead to it, such as `if (body.giftWrap)`"),
   nearestRequest: z.string().optional().describe("The request of the test that ran its function, or the nearest code"),
   routes: z.array(z.string()).optional().describe("The routes that lead to it, if no test sends them"),
   isAccepted: z.literal(true).optional().describe("The target file accepts it, so it raises no question"),

@@ -61,3 +61,15 @@ test("a failure that the merge base could not check is not called new", () => {
   expect(viewsOf([])).toMatch(/1 new failure.*new: POST \/pay/s);
   expect(viewsOf(["the run was interrupted before the base had played"])).not.toMatch(/new failure|new: /);
 });
+
+test("a change that selects all routes gets one line, and --verbose names each reason once", () => {
+  const changed = ["POST /a", "POST /b"].map((route) => ({
+    route,
+    reasons: [`${route} ran it`, "it runs at the start"],
+  }));
+  const report = { ...passed, since: { ref: "main", base: "abc", changed, unchanged: [], unreached: ["a.js:1"] } };
+  expect(briefReport(report, PLAIN).match(/^(selected|changed).*/gm)).toEqual([
+    "selected all 2 routes: it runs at the start (and 2 more reasons)",
+  ]);
+  expect(terminalReport(report, PLAIN).match(/at the start|a\.js:1/g)).toEqual(["a.js:1", "at the start"]);
+});

@@ -77,7 +77,9 @@ export function routeRows(report: Report): readonly RouteRow[] {
     const reason = (result === "fail" && newProblemOf(route)) || one.reason;
     const state = stateOf(one, report);
     const ofRepeat = repeat && repeatInWords(repeat, status);
-    const text = [ofRepeat, reason, state === "known" && "known"].filter(Boolean).join("; ") || "no failure";
+    const text =
+      [ofRepeat, reason, state === "known" && (report.against ? "old" : "known")].filter(Boolean).join("; ") ||
+      "no failure";
     const mark = (state === "pass" && isUnsafe) || (state === "inconclusive" && isBesideKnown(one)) ? "skip" : state;
     const ofMark = mark !== "skip" || repeat === undefined ? mark : "unproved";
     const count = mark === "inconclusive" ? countOfUndecided(one, report) : ofMark;

@@ -68,6 +68,7 @@ export interface Scorecard {
   readonly footnotes: readonly string[];
   /** The marks that appear in the scorecard. */
   readonly legend: readonly Mark[];
+  readonly meanings: typeof MEANINGS;
 }
 
 /** With `isWhole`, each route that no journey reaches gets its own row. */
@@ -104,7 +105,8 @@ export function scorecardOf(report: Report, isWhole = false): Scorecard {
   });
   const all = [...rows, ...rowOfRun(rows, report)];
   const legend = ids.length === 0 ? [] : (Object.keys(MEANINGS) as Mark[]).filter((one) => marksIn(all).includes(one));
-  return { columns: ids.map((id) => SITUATIONS[id]), rows: all, folded, footnotes, legend };
+  const meanings = report.against ? { ...MEANINGS, known: "old failure" } : MEANINGS;
+  return { columns: ids.map((id) => SITUATIONS[id]), rows: all, folded, footnotes, legend, meanings };
 }
 
 /** Whether a footnote or a row already contains `text`, so that other lines need not repeat it. */

@@ -23,15 +23,15 @@ export function functionNameOf(node: SyntaxNode): string | undefined {
   return owner && name ? `${owner}.${name}` : name;
 }
 
-/** Finds the innermost branch, such as an `if` block, around a call. It looks only inside the enclosing function. */
-export function branchOf({ node, from, to }: CallSite): Branch | undefined {
+/** Lists the branches around a call, such as `if` blocks, from the outermost one in its function. */
+export function branchesOf({ node, from, to }: CallSite): readonly Branch[] {
   const around = nodesAround(node);
   const end = around.findIndex((one) => one.defines === "function" || declaredRoutesOf(one));
   return around
     .slice(0, end < 0 ? undefined : end)
     .flatMap(({ branches }) => branches)
     .filter((one) => one.from <= from && to <= one.to)
-    .sort((a, b) => b.from - a.from)[0];
+    .sort((a, b) => a.from - b.from);
 }
 
 /** Returns a branch's condition as written in the source, such as `if amount > 100`. */

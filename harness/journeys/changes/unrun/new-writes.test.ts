@@ -386,3 +386,10 @@ describe("a file whose path looks like that of a test, a seed, or a migration", 
     expect(namesAfter(project, edits)).toEqual(["db.js > gift"]);
   });
 });
+
+test("a write in nested branches names each condition that the test must meet", () => {
+  const { unrunWrites } = unrunAfter(NODE, inHandler("if (req.body.isRefund) { if (order) await book(tx, -200); }"));
+  expect(unrunWrites).toMatchObject([
+    { name: "server.js > POST /pay > if order", condition: "if req.body.isRefund … if order" },
+  ]);
+});

@@ -14,7 +14,7 @@ import { accepts, type UnrunWrite } from "../../../model/target/unrun-write.ts";
 import type { Evidence } from "../reach/evidence.ts";
 import { type CallSite, nodesAround, type SyntaxNode, scopeOf } from "../syntax/syntax-node.ts";
 import type { AddedCalls } from "./added-calls.ts";
-import { branchOf, conditionNameOf, conditionOf, functionNameOf } from "./block-names.ts";
+import { branchesOf, conditionNameOf, conditionOf, functionNameOf } from "./block-names.ts";
 import { CallEffects } from "./call-effects.ts";
 import type { WatchedFiles } from "./watched-files.ts";
 import { nearestRequestOf, routesTo } from "./ways-in.ts";
@@ -92,7 +92,8 @@ function outermost(
 function blockOf({ site, effect }: Write, evidence: Evidence, unreached: readonly UnreachedRoute[]): UnrunWrite {
   const { node, line, from, calleeTo, chain } = site;
   const text = evidence.code.textOf(node.file);
-  const [within, branch] = [functionNameOf(node), branchOf(site)];
+  const [within, branches] = [functionNameOf(node), branchesOf(site)];
+  const branch = branches.at(-1);
   const hasRun = (one: SyntaxNode): boolean => one.kind === "function" && evidence.runs.hasRun(one);
   const isEntered = nodesAround(node).some((one) => hasRun(one) && functionNameOf(one) === within);
   const calls = chain[0] === "" ? (chain.at(-1) ?? "") : text.slice(from, calleeTo).replace(/\s+/g, "");
@@ -113,7 +114,7 @@ function blockOf({ site, effect }: Write, evidence: Evidence, unreached: readonl
     ...(site.isAssignment && { isAssignment: true }),
     effect,
     ...(within && { within }),
-    ...(branch && part && { condition: conditionOf(branch, text) }),
+    ...(branch && part && { condition: branches.map((one) => conditionOf(one, text)).join(" … ") }),
     ...(nearestRequest && { nearestRequest }),
     ...(routes.length > 0 && { routes }),
     ...(isAccepted && { isAccepted: true }),

@@ -16,7 +16,7 @@ import { Scrollable } from "./scrollable.tsx";
 const TRIALS_MAX = 5_000;
 
 export function Routes({ report }: { report: Report }): VNode {
-  const { columns, rows, folded, footnotes, legend } = scorecardOf(report);
+  const { columns, rows, folded, footnotes, legend, meanings } = scorecardOf(report);
   if (rows.length === 0 && folded === undefined)
     return <List items={[...withoutScorecard(report), ...selectionLines(report, true)].map(capitalized)} />;
   const unreached = (report.routes ?? []).filter(({ isUnreached, result }) => isUnreached && result === "skip");
@@ -64,7 +64,7 @@ export function Routes({ report }: { report: Report }): VNode {
           {legend.map((one) => (
             <span key={one}>
               <b class={one}>{MARKS[one]}</b>
-              {` ${MEANINGS[one]}`}
+              {` ${meanings[one]}`}
             </span>
           ))}
           <span>Click a mark to see what was tested.</span>

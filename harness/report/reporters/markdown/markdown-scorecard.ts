@@ -4,7 +4,7 @@ import type { Report } from "../../report.ts";
 import { capitalized } from "../capitalized.ts";
 import { KEY_HEADINGS, keyRows } from "../key-table.ts";
 import { testedLines } from "../route-rows.ts";
-import { MEANINGS, type Scorecard, withoutScorecard } from "../scorecard.ts";
+import { type Scorecard, withoutScorecard } from "../scorecard.ts";
 import { tableOf } from "../table.ts";
 import { paragraph, tableBlock } from "./markdown-blocks.ts";
 import { cell } from "./markdown-cell.ts";
@@ -12,7 +12,7 @@ import { cell } from "./markdown-cell.ts";
 export const MARKS = { known: "⚠️", pass: "✅", fail: "❌", inconclusive: "❔", skip: "➖", impossible: "·" };
 
 export function scorecardMarkdown(report: Report, card: Scorecard): readonly string[] {
-  const { columns, rows, folded, footnotes, legend } = card;
+  const { columns, rows, folded, footnotes, legend, meanings } = card;
   const blank = columns.map(() => "");
   const grid = [
     ["Route", ...columns.map(({ title }) => title), "A repeat"],
@@ -31,7 +31,7 @@ export function scorecardMarkdown(report: Report, card: Scorecard): readonly str
     ...paragraph(withoutScorecard(report).map((line) => `${capitalized(line)}.`)),
     ...paragraph(testedLines(report)),
     ...(rows.length === 0 ? [] : tableBlock(grid, ruleOf)),
-    ...(legend.length === 0 ? [] : [legend.map((one) => `${MARKS[one]} ${MEANINGS[one]}`).join(", "), ""]),
+    ...(legend.length === 0 ? [] : [legend.map((one) => `${MARKS[one]} ${meanings[one]}`).join(", "), ""]),
     ...paragraph(footnotes.map((text, index) => `${index + 1}. ${cell(text)}`)),
   ];
 }

@@ -1,4 +1,5 @@
 /** A question in the brief report: its evidence, and a command for each answer. */
+import { lineText } from "../../../core/source-line.ts";
 import { truncated } from "../../../core/truncated.ts";
 import type { NumberedFinding } from "../../numbered.ts";
 import type { Report } from "../../report.ts";
@@ -38,7 +39,8 @@ export function briefQuestion(
       ? shortTrace(question, width)
       : []
     : few(evidenceLines(question), TABLE_LINES_MAX, "route");
-  const code = question.joins ? [] : codeLines(excerptIn(report.code, question.repeat?.source?.[0]));
+  const unrun = report.since?.unrunWrites?.find((one) => lineText(one) === question.name);
+  const code = question.joins ? [] : codeLines(excerptIn(report.code, unrun ?? question.repeat?.source?.[0]));
   const commands = acceptLines(report, finding, width);
   return [
     ...questionHead(finding, width, colors),

@@ -1,7 +1,7 @@
 /** The scorecard and the table of keys for the terminal. */
 
 import { KEY_HEADINGS, type KeyRow } from "../key-table.ts";
-import { MEANINGS, type Scorecard, type ScoreRow } from "../scorecard.ts";
+import type { Scorecard, ScoreRow } from "../scorecard.ts";
 import { type Colors, mark } from "./terminal-style.ts";
 import { hanging } from "./wrapped.ts";
 
@@ -81,8 +81,8 @@ function marksOf({ cells, repeat }: ScoreRow, { columns }: Layout, colors: Color
   return `${texts.join("")}${repeat ?? ""}`.trimEnd();
 }
 
-export function legendLines({ legend }: Scorecard, colors: Colors): readonly string[] {
-  const texts = legend.map((one) => `${mark(one, colors)} ${colors.dim(MEANINGS[one])}`);
+export function legendLines({ legend, meanings }: Scorecard, colors: Colors): readonly string[] {
+  const texts = legend.map((one) => `${mark(one, colors)} ${colors.dim(meanings[one])}`);
   return texts.length === 0 ? [] : [" ".repeat(MARGIN) + texts.join("  ")];
 }
 
