@@ -103,7 +103,8 @@ export function mayFindDueRows({ text, reads, writes }: Statement, facts: TableF
 function tableFactsOf({ target, service }: ProbeSetting, all: readonly JourneyRequest[]): TableFacts {
   const namesOf = (rows: readonly { readonly place: string }[]) => new Set(rows.map(({ place }) => baseNameOf(place)));
   const sent = service.running.storeProxies.flatMap(({ ofStart }) => ofStart.all);
-  const agedIn = ({ after }: JourneyRequest) => changedRows(after, afterTime(after, target.origin.first, AGES[0].ms));
+  const agedIn = ({ after }: JourneyRequest) =>
+    changedRows(after, afterTime(after, target.origin.first, AGES[0].ms, all));
   let timed: ReadonlySet<string> | undefined;
   return {
     own: new Set([...tablesIn(target.origin.first).keys()].map(baseNameOf)),

@@ -138,7 +138,7 @@ export class WorkSearch {
     { ms, words }: (typeof AGES)[number],
     all: readonly JourneyRequest[],
   ) {
-    const from = { ...afterTime(state.after, this.#setting.target.origin.first, ms), waitingJobs: this.#waiting };
+    const from = { ...afterTime(state.after, this.#setting.target.origin.first, ms, all), waitingJobs: this.#waiting };
     let ran = await this.#run(from);
     // Let the service's polls finish their work first, so that it is not taken for the work of this job.
     const { polls } = this.#setting.target;
