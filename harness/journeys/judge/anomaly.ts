@@ -17,7 +17,7 @@ export interface Anomaly {
   readonly isHeadline?: true;
   /** The table in which a declined request has left a reservation, which a later sweep may release. */
   readonly reservedIn?: string | undefined;
-  /** The response field whose amount differs between the first response and a replay. */
+  /** The response field whose amount or latest id differs between the first response and a replay. */
   readonly field?: string;
   /** The names of the broken `rules` of the target file. */
   readonly ownerRules?: readonly string[];

@@ -11,7 +11,7 @@ import {
   type StateDifference,
   siteOfDifference,
 } from "../../model/run/state-changes.ts";
-import { isTrulyReversed } from "./client/refused-work.ts";
+import { isTrulyReversed, mayUndoPayment } from "./client/refused-work.ts";
 import { isListedIn, varyingIn } from "./differences.ts";
 import { cleanOf, hasSuccess, writesOfRequest } from "./right-ends.ts";
 import { isOtherNumber } from "./roles/quantities.ts";
@@ -26,11 +26,14 @@ const CONFLICT = 409;
  */
 export function afterFinalFailure(group: RouteGroup, trial: RouteTrial): Comparison | undefined {
   const { form, place } = trial.fault ?? {};
-  const isReversed = trial.fault !== undefined && isTrulyReversed(group, trial);
-  const clean = (isReversed || form === "decline" || form === "outage") && cleanOf(group, [group.name], trial.story);
+  const isFinal = form === "decline" || form === "outage";
+  const clean = trial.fault && (isFinal || !hasSuccess(trial)) && cleanOf(group, [group.name], trial.story);
   if (!clean) return undefined;
   const whole = compared(group, trial, clean, true);
-  if (isReversed) return { ...whole, differences: whole.differences.filter((one) => isMovedBalance(group, one)) };
+  const open = whole.differences.filter((one) => mayUndoPayment(group, trial, one));
+  if (open.length > 0 || isTrulyReversed(group, trial))
+    return { ...whole, differences: [...open, ...whole.differences.filter((one) => isMovedBalance(group, one))] };
+  if (!isFinal) return undefined;
   const callsIn = (all: readonly StateChange[]): number => all.filter((one) => one.place === place).length;
   const surplus = callsIn(trial.end.changes) - callsIn(clean.end.changes);
   if (form === "decline")

@@ -160,6 +160,56 @@ describe("a swallowed insert", () => {
   });
 });
 
+test("the name of an unread log excuses a second row after a fault, and not after a race", () => {
+  const [once, twice] = [1, 2].map((length) => [state(), ...Array.from({ length }, () => row("medication_log"))]);
+  const judged = (more = {}) => route(once ?? [], { ...REFUSES, unread: ["medication_log"], ...more });
+  const race = played("A201 A409", twice ?? []);
+  expect(ruling(judged(), played("A500 A201", twice ?? [], FAULT))).toBe("note log");
+  expect(ruling(judged(), race)).toBe("question may-be-record");
+  expect(ruling(judged(listing("medication_log")), race)).toBe("note log");
+});
+
+describe("an extra attempt beside the successful one", () => {
+  const attempt = (status: string) => row("payments", { amount: "40", status });
+  const judged = route([attempt("paid")], KEYED);
+
+  test.each([
+    ["failed", "note failed-try"],
+    ["aborted", "question may-be-record"],
+    ["abgebrochen", "question may-be-record"],
+    ["pending", "failure effect"],
+    ["paid", "failure effect"],
+  ])("with the status %s after a fault is a %s", (status, expected) => {
+    expect(ruling(judged, played("A500 A201", [attempt(status), attempt("paid")], FAULT))).toBe(expected);
+  });
+
+  test("is a question whose answer names the status, and still compares the table", () => {
+    const trial = played("A500 A201", [attempt("aborted"), attempt("paid")], FAULT, { isSecondPlay: true });
+    const [doubt] = weighedTrials(route([attempt("paid")], KEYED, undefined, [trial])).flatMap((one) => one.doubts);
+    expect(doubt?.choices.map(({ line }) => line)).toContain('tables.failedStates: ["payments.status=aborted"]');
+    const answered = route([attempt("paid")], { ...KEYED, failedStates: ["payments.status=aborted"] });
+    expect(ruling(answered, trial)).toBe("note failed-try");
+    expect(ruling(answered, played("A500 A201", [attempt("paid"), attempt("paid")], FAULT))).toBe("failure effect");
+  });
+
+  test("may be stored with its refusal, unless it is stuck", () => {
+    const refused = (status: string, facts = {}, told = "A402 A402") =>
+      ruling(route([attempt("paid")], { ...KEYED, ...facts }), played(told, [attempt(status)], FAULT)).split(" ")[0];
+    expect([refused("aborted"), refused("aborted", { failedStates: ["payments.status=aborted"] })]).toEqual([
+      "question",
+      "note",
+    ]);
+    expect([refused("pending"), refused("aborted", {}, "A500 A409")]).toEqual(["failure", "failure"]);
+  });
+
+  test("fails without a fault, or if it has moved a balance", () => {
+    const both = [attempt("aborted"), attempt("paid")];
+    expect(ruling(judged, played("A201 A201", both))).toBe("failure effect");
+    const paying = route([attempt("paid"), set("balance", "100", "60")], KEYED);
+    expect(ruling(paying, played("A500 A201", [...both, set("balance", "100", "20")], FAULT))).toBe("failure effect");
+  });
+});
+
 describe("a record of keys", () => {
   const key = () => row("tickets", { key: "<new id>" });
   const keyed = (evidence = { holdsKey: ["tickets"], keyRecords: ["tickets"] }) =>

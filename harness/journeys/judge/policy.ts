@@ -6,12 +6,13 @@
 
 import { NEW_KEY } from "../../model/run/key-use.ts";
 import type { StateDifference } from "../../model/run/state-changes.ts";
-import { isListedIn } from "./differences.ts";
+import { mayUndoPayment } from "./client/refused-work.ts";
+import { isExtraRow, isListedIn } from "./differences.ts";
 import { fallbackIn } from "./fallbacks.ts";
 import { isCallInDoubt, isCallOfPausedOwner, isSecondCharge } from "./keyless-calls.ts";
 import { meaningOfOrder } from "./other-order.ts";
 import { isOfEndedJob } from "./queue-rows.ts";
-import { hasSuccess } from "./right-ends.ts";
+import { hasSuccess, isSkippedByRepeat } from "./right-ends.ts";
 import { hasCopiedSession, isInstaller } from "./roles/accounts.ts";
 import { doubtAboutCall } from "./roles/calls.ts";
 import { isFailedTry, looksLikeFailedTry } from "./roles/failed-tries.ts";
@@ -19,8 +20,8 @@ import { likenessOf } from "./roles/likeness.ts";
 import { hasClearQuantity, mayHaveQuantity } from "./roles/quantities.ts";
 import { isCounted, promisesOnce, type Role, roleOf } from "./roles/roles.ts";
 import { skippedNumberIn } from "./roles/skipped-number.ts";
-import { strandedStatusAt } from "./roles/stranded-status.ts";
-import { isLeftLock, isMarkOfRetry, isReversed, isWrongQuantity, mayBeLostOrRepeated } from "./signs.ts";
+import { mayBeEndedTry, strandedStatusAt } from "./roles/stranded-status.ts";
+import { isDisturbed, isLeftLock, isMarkOfRetry, isReversed, isWrongQuantity, mayBeLostOrRepeated } from "./signs.ts";
 import type { Comparison } from "./violation.ts";
 
 export type Level = "note" | "question" | "failure";
@@ -131,7 +132,7 @@ export const POLICY: readonly Rule<Case>[] = [
   {
     id: "log",
     level: "note",
-    when: 'The table is a log without a quantity, and no request of the trial promises "once". If the service reads the table, its name is not enough, and a status that only a kill leaves is not excused',
+    when: 'The table is a log without a quantity, and no request of the trial promises "once". Its name is not enough if the service reads the table, or if a race doubles its row. In a table that the service reads, a status that only a kill leaves is not excused',
     because: "it counts as a log",
     applies: ({ role }) => role?.kind === "log",
   },
@@ -152,9 +153,11 @@ export const POLICY: readonly Rule<Case>[] = [
   {
     id: "reversed-call",
     level: "question",
-    when: 'A failed request reversed its rows but has called a provider, on a route that does not promise "once"',
-    because: "its write was reversed, but the call was made",
-    applies: (context) => isCall(context) && !promisesOnce(context.group) && isReversed(context, isRecord(context)),
+    when: 'A failed request reversed its rows but has called a provider, on a route that does not promise "once". Or it has made a call that may undo its payment',
+    because: "the request was reversed, but the call was made",
+    applies: (context) =>
+      mayUndoPayment(context.group, context.trial, context.difference) ||
+      (isCall(context) && !promisesOnce(context.group) && isReversed(context, isRecord(context))),
   },
   {
     id: "second-charge",
@@ -227,8 +230,11 @@ export const POLICY: readonly Rule<Case>[] = [
   {
     id: "may-be-record",
     level: "question",
-    when: "The data looks like bookkeeping, and has no wrong quantity. Or an extra row seems to record a failed attempt, or an extra call may only verify something or report an error",
-    applies: (context) => looksLikeFailedTry(context) || (context.likeness !== undefined && !isWrongQuantity(context)),
+    when: "The data looks like bookkeeping, and has no wrong quantity. Or an extra row seems to record a failed attempt, as with a status that only a fault leaves. Or an extra call may only verify something or report an error",
+    applies: (context) =>
+      looksLikeFailedTry(context) ||
+      mayBeEndedTry(context) ||
+      (context.likeness !== undefined && !isWrongQuantity(context)),
   },
   { id: "effect", level: "failure", when: "The rows or calls differ in any other way", applies: () => true },
 ];
@@ -260,20 +266,20 @@ function caseOf(difference: StateDifference, comparison: Comparison): Case {
   const likeness = doubtAboutCall(group, difference) ?? likenessOf(difference, comparison);
   const role = roleOf(group, difference, isOnce);
   if (role?.kind === "log" && isLogInDoubt(role, difference, comparison))
-    return {
-      ...comparison,
-      difference,
-      isOnce,
-      role: undefined,
-      likeness: "it may be a log, but the service reads it",
-    };
+    return { ...comparison, difference, isOnce, role: undefined, likeness: "it may be a log, or a part of the work" };
   return { ...comparison, difference, isOnce, role, likeness };
 }
 
-/** A row that the service reads may steer its work, so a name alone cannot clear it. */
+/**
+ * A name alone cannot clear a row that the service reads, because it may steer the work.
+ * Nor can it clear a second row without a fault, if a repeat skips that row: the work has then run twice.
+ */
 function isLogInDoubt({ source }: Role, difference: StateDifference, { group, trial }: Comparison): boolean {
-  if (group.facts.unread.includes(difference.change.place)) return false;
-  if (source === "name" && group.facts.evidence !== undefined) return true;
+  const { place } = difference.change;
+  const isOnlyNamed = source === "name" && group.facts.evidence !== undefined;
+  if (group.facts.unread.includes(place))
+    return isOnlyNamed && isExtraRow(difference) && !isDisturbed(trial) && isSkippedByRepeat(group, place);
+  if (isOnlyNamed) return true;
   return trial.fault?.id === "kill" && strandedStatusAt(group, trial, difference) !== undefined;
 }
 

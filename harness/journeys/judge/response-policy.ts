@@ -4,14 +4,15 @@ import { differencesBetween } from "../../model/run/state-changes.ts";
 import type { ViolationKind } from "../../model/run/violation-kind.ts";
 import { varyingIn } from "./differences.ts";
 import { OF_WHOLE_ROUTE, type Rule, weightOf } from "./policy.ts";
-import { saysFailed } from "./roles/failed-tries.ts";
+import { isMarkedFailed } from "./roles/failed-tries.ts";
 import { isOtherNumber } from "./roles/quantities.ts";
 import { promisesOnce } from "./roles/roles.ts";
+import { mayBeEndedTry } from "./roles/stranded-status.ts";
 import type { Comparison } from "./violation.ts";
 
 interface Case extends Comparison {
   readonly kind: ViolationKind;
-  /** The response field whose amount differs between the first response and a replay. */
+  /** The response field whose amount or latest id differs between the first response and a replay. */
   readonly field?: string | undefined;
   /** Whether the stored state is acceptable, which means that none of its differences is a failure. */
   readonly isRight: boolean;
@@ -64,7 +65,7 @@ export const RESPONSE_POLICY: readonly Rule<Case>[] = [
   {
     id: "other-amount",
     level: "question",
-    when: "A retry gets another amount than the first response, and you have not marked the route as `once`",
+    when: "A retry gets another amount than the first response, or another id such as `last_entry_id` after another request, and you have not marked the route as `once`",
     applies: ({ field, group }) => field !== undefined && group.facts.answer !== "once",
   },
   {
@@ -98,8 +99,16 @@ function isStoredFailure(context: Case): boolean {
   if (!isUndone(context) || trial.fault?.form === "throttle") return false;
   const isFinal = !isBroken(context) && trial.end.responses.at(-1)?.status !== 409;
   const hasEffect = leftBy(context).some((one) => one.change.kind === "call" || isOtherNumber(group, one));
-  const storesOnlyFailure = trial.end.changes.some(saysFailed) && !hasEffect;
+  const storesOnlyFailure =
+    (trial.end.changes.some((one) => isMarkedFailed(group, one)) || asksAboutStatus(context)) && !hasEffect;
   return isFinal && group.facts.onceBy[group.name] !== "event" && storesOnlyFailure;
+}
+
+/** Whether a question about the stored rows will show if the refusal is true. */
+function asksAboutStatus(context: Case): boolean {
+  return context.differences.some(
+    (difference) => mayBeEndedTry({ ...context, difference }) && weightOf(difference, context).level === "question",
+  );
 }
 
 function leftBy({ group, trial }: Case) {

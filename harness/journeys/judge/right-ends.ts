@@ -90,6 +90,12 @@ export function isOfEachTry(group: RouteGroup, place: string): boolean {
   return places.has(place) && writesOnce(group).some((one) => !places.has(one.place));
 }
 
+/** Whether the request writes this table, and its clean repeat does not. */
+export function isSkippedByRepeat(group: RouteGroup, place: string): boolean {
+  const isAt = (one: StateChange): boolean => one.place === place;
+  return writesOnce(group).some(isAt) && !writesOfRepeat(group).some(({ change }) => isAt(change));
+}
+
 /** Whether the request writes nothing except this table or endpoint. */
 export function isOnlyPlace(group: RouteGroup, place: string): boolean {
   return writesOnce(group).every((one) => one.place === place);

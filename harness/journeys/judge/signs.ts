@@ -4,7 +4,7 @@ import type { RouteGroup, RouteTrial } from "../../model/run/route-group.ts";
 import { isNumeric, type StateChange, type StateDifference, siteOfDifference } from "../../model/run/state-changes.ts";
 import { SUM_TOLERANCE } from "../../model/run/tolerances.ts";
 import { isExtraRow } from "./differences.ts";
-import { isOnlyPlace, writesOfRepeat, writesOnce } from "./right-ends.ts";
+import { isOnlyPlace, isSkippedByRepeat, writesOnce } from "./right-ends.ts";
 import { isCacheFill } from "./roles/likeness.ts";
 import { isAuditOfTry, isHigherCount } from "./roles/marks-of-tries.ts";
 import { hasClearQuantity, isKnownQuantity, isOtherNumber, quantitiesIn } from "./roles/quantities.ts";
@@ -85,8 +85,7 @@ export function mayBeLostOrRepeated({ group, trial, difference }: DifferenceCont
  */
 export function isWrongQuantity({ group, trial, difference }: DifferenceContext): boolean {
   const { change, side, column = "" } = difference;
-  const isAt = (one: { readonly place: string }): boolean => one.place === change.place;
-  const isGuarded = writesOnce(group).some(isAt) && !writesOfRepeat(group).some((one) => isAt(one.change));
+  const isGuarded = isSkippedByRepeat(group, change.place);
   // After a fault, a log may describe the work twice. Amounts inside its JSON column are not bookings.
   const isDescribed =
     trial.fault && !promisesOnce(group) && quantitiesIn(group, change).every((one) => one.includes("/"));
@@ -95,7 +94,9 @@ export function isWrongQuantity({ group, trial, difference }: DifferenceContext)
   if (change.expires || !isOtherNumber(group, difference)) return false;
   return writesOnce(group).some(
     (one) =>
-      isAt(one) && isNumeric(one.was?.[column]) && Math.abs(Number(one.cells[column]) - Number(one.was?.[column])) > 1,
+      one.place === change.place &&
+      isNumeric(one.was?.[column]) &&
+      Math.abs(Number(one.cells[column]) - Number(one.was?.[column])) > 1,
   );
 }
 

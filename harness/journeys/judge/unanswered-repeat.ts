@@ -17,7 +17,11 @@ export function unansweredRepeat(group: RouteGroup): StateDifference | undefined
   const isCallOrBalance = (one: StateDifference) =>
     one.change.kind === "call" || (one.side === "other" && movesAmount(group, one));
   const isSentTwiceInUse = (one: StateDifference) =>
-    facts.isScheduled || facts.findsOwnWork || facts.unusedKey || (facts.hasFormToken && isExtraRow(one));
+    facts.isScheduled ||
+    facts.findsOwnWork ||
+    facts.isOnlyAtHook ||
+    facts.unusedKey ||
+    (facts.hasFormToken && isExtraRow(one));
   const worst =
     again.find(isCallOrBalance) ??
     again.find((one) => movesAmount(group, one) || isSentTwiceInUse(one)) ??

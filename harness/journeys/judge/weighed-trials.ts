@@ -4,18 +4,20 @@ import { grouped } from "../../core/grouped.ts";
 import { onceFor } from "../../core/once-for.ts";
 import { harmsOf, type Told, WEIGHTS } from "../../model/judging/harm.ts";
 import type { Question } from "../../model/run/footprint.ts";
+import { routeAt } from "../../model/run/outbound.ts";
 import { plainPlaces } from "../../model/run/plain-places.ts";
 import type { RouteGroup, RouteTrial } from "../../model/run/route-group.ts";
 import { siteOfDifference } from "../../model/run/state-changes.ts";
 import { lineFor } from "../../model/run/writes.ts";
 import type { Harm } from "../../model/target/harm.ts";
 import type { Assessment, WeighedDifference } from "./assessment.ts";
+import { mayUndoPayment } from "./client/refused-work.ts";
 import { amountsOf, choicesAt, countedTrials, routeLineOf, wordsOf } from "./counted-trials.ts";
 import { isSurplus } from "./differences.ts";
 import { fallbackChoices } from "./fallbacks.ts";
 import { OF_WHOLE_ROUTE } from "./policy.ts";
 import { skippedNumberIn } from "./roles/skipped-number.ts";
-import { strandedStatusAt } from "./roles/stranded-status.ts";
+import { mayBeEndedTry, strandedStatusAt } from "./roles/stranded-status.ts";
 
 export interface WeighedTrial {
   readonly group: RouteGroup;
@@ -95,14 +97,22 @@ function wrongState(
   const { what, found, expected } = stranded ?? amountsOf(difference, assessment);
   const differences = assessment.differences.map((one) => one.difference);
   const counter = rule === "skipped-number" ? skippedNumberIn({ group, trial, difference, differences }) : undefined;
+  const ofPlace = [
+    ...choicesAt(group, difference, trial.fault !== undefined),
+    ...(stranded && !group.hasWaited ? [SWEEP] : []),
+  ];
   const choices = (): Question["choices"] => {
     if (isOfRoute) return routeChoices(group, because);
     if (counter) return counterChoices(group, counter);
+    if (mayUndoPayment(group, trial, difference)) return undoChoices(difference.change.place);
+    if (stranded && rule === "may-be-record" && mayBeEndedTry({ group, trial, difference }))
+      return [
+        ...ofPlace.slice(0, 1),
+        failedStateChoice(group, `${stranded.what}=${stranded.value}`),
+        ...ofPlace.slice(1),
+      ];
     if (rule === "fallback") return fallbackChoices(group, trial);
-    return [
-      ...choicesAt(group, difference, trial.fault !== undefined),
-      ...(stranded && !group.hasWaited ? [SWEEP] : []),
-    ];
+    return ofPlace;
   };
   return {
     site: isOfRoute ? group.facts.route : (counter?.[0] ?? siteOfDifference(difference)),
@@ -111,6 +121,19 @@ function wrongState(
     message: `after ${plainPlaces(wordsOf(trial, assessment))}, ${what} is ${found}. After ${clean.words} it is ${expected}`,
     choices: choices(),
   };
+}
+
+function failedStateChoice({ facts: { failedStates = [] } }: RouteGroup, state: string) {
+  const line = `tables.failedStates: ${JSON.stringify([...failedStates, state])}`;
+  return { when: "if that status marks a failed attempt", line };
+}
+
+function undoChoices(place: string): Question["choices"] {
+  const { dependency, route } = routeAt(place);
+  return [
+    { when: "if that call undoes the payment", line: `dependencies.${dependency}.undoes: [${JSON.stringify(route)}]` },
+    { when: "if the payment stays", line: `dependencies.${dependency}.undoes: []` },
+  ];
 }
 
 function counterChoices({ rules }: RouteGroup, sites: readonly string[]): Question["choices"] {

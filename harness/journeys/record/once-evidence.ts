@@ -30,6 +30,8 @@ export interface OnceEvidence {
   readonly repeatLogs?: RepeatLogs;
   /** The headers that an experiment has shown to be credentials, in lower case. */
   readonly callerHeaders?: readonly string[];
+  /** Only its path makes the request an event. That holds only if the service recognises a repeat. */
+  readonly isOnlyAtHook?: boolean;
   /** The measured key may also be the id of an object. */
   readonly mayNameObject?: boolean;
   /** Whether the request has a signature, so that the service would reject a modified copy. */
@@ -85,7 +87,8 @@ function guessedEvidence({ request, outcome, before }: Exchange, route: string):
     fields.some(([name]) => /id$|reference/.test(name));
   const inHeader = header(KEY);
   const inField = fields.find(([name, value]) => KEY.test(name) && value)?.[1];
-  const isEvent = isSigned || event !== undefined || isAtHook;
+  const isShown = isSigned || event !== undefined;
+  const isEvent = isShown || isAtHook;
   const onceBy = inHeader ? "header" : isEvent ? "event" : inField ? "field" : undefined;
-  return { onceBy, key: inHeader ?? event ?? inField, isSigned };
+  return { onceBy, key: inHeader ?? event ?? inField, isSigned, isOnlyAtHook: isAtHook && !isShown };
 }

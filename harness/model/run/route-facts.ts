@@ -71,10 +71,14 @@ export interface RouteFacts {
   readonly isScheduled?: true;
   /** The request has no input and no user, and writes about stored rows, as a scheduled task does. */
   readonly findsOwnWork?: true;
+  /** Only its path makes the request look like an event, and its repeat runs again. */
+  readonly isOnlyAtHook?: true;
   /** The key field is known to be an idempotency key, and not the id of an object. */
   readonly isPlainKey?: true;
   /** From the target file: the fields that may differ in a replay. */
   readonly volatile?: readonly string[];
+  /** From the target file: further values that mark a row as a failed attempt. */
+  readonly failedStates?: readonly string[];
   /** The request is a GET that returns HTML. */
   readonly isPage?: true;
   /** The request submits an HTML form with a token, so a double click sends the same token twice. */
@@ -186,6 +190,8 @@ export interface RouteFacts {
   readonly faultMay: Readonly<Record<string, "repeat" | "lose">>;
   /** The dependencies with `atMostOnce: false`, at which a fault may repeat even a confirmed call. */
   readonly repeatable?: readonly string[];
+  /** For each dependency that has the setting `undoes`: its routes that undo a payment. */
+  readonly undoingCalls?: Readonly<Record<string, readonly string[]>>;
   /** The SQL queues, without their schemas, in which each job of the request has visible work. */
   readonly queues?: readonly string[];
   /**

@@ -7,6 +7,9 @@
 export const IN_PROGRESS =
   /in.?(progress|flight|process)|(already|still|currently|being|is).?(processing|running|executing|pending)|being.?(processed|handled|executed)|"(processing|pending|retry)"\s*[,}]|concurrent|outstanding.request|\bbusy|(?<![a-z])locked|key.{0,12}in.?use|(retry|try.?again).?(later|shortly)|"retry_?able":\s*true/i;
 
+/** Matches the common names of running states, as opposed to failed ones. */
+export const RUNNING_STATE = /progress|process|pending|start|running|lock|claim|held|unknown/i;
+
 /** Matches an error about the key or a duplicate, as opposed to the operation itself: "idempotency key reused". */
 export const ABOUT_THE_KEY = /idempot|(?<![a-z])key(?![a-z])|duplicate|conflict|mismatch|fingerprint|reuse/i;
 

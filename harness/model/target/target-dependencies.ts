@@ -140,6 +140,10 @@ const dependency = z.strictObject({
       "The calls that must not be lost. The run fails if a request normally makes such a call, but succeeds without it. Default: calls that move money",
     ),
   optional: z.array(calledRoute).optional().describe("Calls that a successful request may omit"),
+  undoes: z
+    .array(calledRoute)
+    .optional()
+    .describe("Calls that undo a payment, besides those that are named like a refund"),
   varyingAmounts: z
     .array(route)
     .optional()

@@ -63,6 +63,10 @@ export function groundTruthOn(on: z.ZodType<string | string[], string | string[]
           "Tables or columns that only some requests write, such as a bonus. A missing write is allowed, but a second one fails the run",
         ),
         ignore: tableNames.describe("Tables or columns whose writes do not matter, such as a request log"),
+        failedStates: z
+          .array(text(/^.+\..+=.+$/, "a column and its value, such as payments.status=aborted"))
+          .optional()
+          .describe("For journeys: values that mark a row as a failed attempt, such as `payments.status=aborted`"),
         undecided: z
           .enum(["warn", "inconclusive"])
           .optional()

@@ -15,6 +15,7 @@ import {
 } from "../../model/run/reconciliation.ts";
 import { endpointOf, isConflict, isServerError, isSuccess } from "../../model/run/responses.ts";
 import { isUnderLoad } from "../../model/run/shed-load.ts";
+import { RUNNING_STATE } from "../../model/target/english-words.ts";
 import { HARM_IDS, type Harm } from "../../model/target/harm.ts";
 import { describe } from "../../model/target/operation.ts";
 import { refusedCallsOf } from "./evidence/calls/refused-calls.ts";
@@ -122,7 +123,7 @@ function holdingsOf(history: History, { use, tallies }: Entry): Holdings {
     isPartlyCharged: use.attempts.some((one) => !endpointOf(history, one).isDownstream),
     states,
     isCompleted: states?.some(isDone) ?? false,
-    isInProgress: states?.some((state) => !isDone(state) && IN_PROGRESS.test(state)) ?? false,
+    isInProgress: states?.some((state) => !isDone(state) && RUNNING_STATE.test(state)) ?? false,
   };
 }
 
@@ -140,12 +141,6 @@ function withChargeOfKey(history: History, { reference }: ReferenceUse, holdings
   const isOne = effects === 1 && charges.length === 1 && charges[0]?.isUnmarked;
   return isOne ? { ...holdings, charged: holdings.effects } : holdings;
 }
-
-/**
- * Matches the common names of running states, as opposed to failed ones. The target file lists only the completed
- * states.
- */
-const IN_PROGRESS = /progress|process|pending|start|running|lock|claim|held|unknown/i;
 
 function statesOf({ records, contract }: History, { operations }: ReferenceUse): readonly string[] | undefined {
   if (!records.known) return undefined;

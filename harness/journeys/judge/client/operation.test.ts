@@ -4,6 +4,7 @@ import { FAULT, group, KEYED, played, row, set } from "../../../dev/testing/tria
 import type { ReadResponse, RouteFacts } from "../../../model/run/route-facts.ts";
 import type { StateChange } from "../../../model/run/state-changes.ts";
 import { assess, levelOf } from "../assessment.ts";
+import { weighedTrials } from "../weighed-trials.ts";
 
 const charge = (place = "POST /charges at bank"): StateChange => ({
   place,
@@ -117,6 +118,59 @@ test("a final refusal is true if each charge was refunded", () => {
   const leaving = (...changes: StateChange[]) => verdictOf([no(402), no(402)], { trial: FAULT, changes });
   expect(leaving(charge(), charge("POST /refunds at bank"))).toBe("right");
   expect(leaving(charge(), charge(), charge("POST /refunds at bank"))).toMatch(/^failure/);
+});
+
+test("only the owner can say whether a call with an unknown name undoes a payment", () => {
+  const leaving = (changes: StateChange[], undoingCalls = {}, once = WORK) =>
+    verdictOf([no(402), no(402)], { trial: FAULT, once, changes, facts: { undoingCalls } });
+  const storno = charge("POST /storno at bank");
+  const answers = [{}, { bank: ["POST /storno"] }, { bank: [] }];
+  expect(answers.map((answer) => leaving([charge(), storno], answer).split(" ")[0])).toEqual([
+    "question",
+    "right",
+    "failure",
+  ]);
+  for (const changes of [
+    [charge(), charge(), storno],
+    [charge(), charge("POST /storno at mail")],
+    [charge(), { ...storno, cells: { "body/amount": "500" } }],
+  ])
+    for (const answer of answers) expect(leaving(changes, answer)).toMatch(/^failure/);
+});
+
+test("the question about such a call offers both answers", () => {
+  const end = { responses: inTurn([no(402), no(402)]), isSecondPlay: true };
+  const trial = played("A402 A402", [charge(), charge("POST /storno at bank")], FAULT, end);
+  const doubts = weighedTrials(group({ A201: WORK }, KEYED, [trial])).flatMap((one) => one.doubts);
+  expect(doubts.map(({ choices }) => choices.map(({ line }) => line))).toEqual([
+    ['dependencies.bank.undoes: ["POST /storno"]', "dependencies.bank.undoes: []"],
+  ]);
+});
+
+test("a payment with an unknown name may be undone too", () => {
+  const [debit, storno] = [charge("POST /einzug at bank"), charge("POST /storno at bank")];
+  const evidence = { holdsKey: [], keyRecords: [], polled: [], transient: [], caches: [], numbers: {}, messages: [] };
+  const leaving = (...changes: StateChange[]) =>
+    verdictOf([no(402), no(402)], { trial: FAULT, once: [payment(), debit], changes, facts: { evidence } });
+  expect(leaving(debit, storno)).toBe("question");
+  expect(leaving(debit)).toMatch(/^failure/);
+});
+
+test("an id that is named like the latest one is a question if another request moves it", () => {
+  const field = "/current_order_id";
+  const naming = (id: string) => ok({ ids: { [field]: id } });
+  const late = (id: string, answer?: "once") =>
+    verdictOf([naming(id)], {
+      changes: [],
+      replay: naming("a"),
+      end: { earlier: [naming("a")], expects: [[]] },
+      facts: { results: [{ field }], ...(answer && { answer }) },
+    });
+  expect([late("a"), late("b"), late("b", "once")]).toEqual([
+    "right",
+    "question several-results",
+    "failure several-results",
+  ]);
 });
 
 const declined = {

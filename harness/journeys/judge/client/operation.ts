@@ -42,8 +42,10 @@ const OF_ACCESS = [401, 403, 419, 429];
 /** Another request may have removed the object. */
 const GONE = [404, 410];
 const ACCEPTED = 202;
-/** Matches an id that a later request may rightly replace: that of an item of a list, or one such as `last_entry_id`. */
-const MAY_MOVE = /\/\d+\/|\/(last|latest|current)[^/]*$/i;
+/** Matches the id at a position of a list. A later request may put another item there. */
+const IN_LIST = /\/\d+\//;
+/** Only the owner knows whether a later request may replace an id such as `last_entry_id`. */
+const MAY_MOVE = /\/(last|latest|current)[^/]*$/i;
 const SAME_RESULT = "the same result in each success";
 
 /** Returns the first way in which the responses mislead the client, or null. */
@@ -137,7 +139,7 @@ function otherResult({ attempts, usual: [first, repeat], results, hasKey, isAlon
   const replayed = results.map(({ field }) => field).filter((field) => field in (repeat?.ids ?? {}));
   const field = replayed.find((name, index) => {
     const values = all.map(({ ids }) => ids?.[name]);
-    const isMain = index === 0 && !MAY_MOVE.test(name);
+    const isMain = index === 0 && !IN_LIST.test(name);
     return isMain
       ? (hasKey || isAlone) && new Set(values).size > 1
       : isAlone && new Set(values.filter(Boolean)).size > 1;
@@ -149,6 +151,7 @@ function otherResult({ attempts, usual: [first, repeat], results, hasKey, isAlon
     work: "equal",
     actual: `two successes for one key differ in ${field}`,
     expected: SAME_RESULT,
+    ...(!isAlone && MAY_MOVE.test(field) && { field }),
   };
 }
 

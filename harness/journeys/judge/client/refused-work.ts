@@ -6,11 +6,12 @@ import type { Changes, StateChange, StateDifference } from "../../../model/run/s
 import { differencesBetween, siteOfDifference } from "../../../model/run/state-changes.ts";
 import { isListedIn, varyingIn } from "../differences.ts";
 import { hasSuccess, writesOfRequest, writesOnce } from "../right-ends.ts";
-import { isPayment } from "../roles/calls.ts";
+import { isPayment, mayBePayment } from "../roles/calls.ts";
 import { amountSentBy, movesAmount, quantitiesIn } from "../roles/quantities.ts";
 import { isCounted, isRecord } from "../roles/roles.ts";
 import type { ClientView } from "./operation.ts";
 
+/** The owner lists other such calls in `undoes`. */
 const UNDOES = /refund|void|cancel|revers/i;
 
 export function workAfterRefusal(group: RouteGroup, trial: RouteTrial): ClientView["stays"] {
@@ -49,19 +50,28 @@ export function isTrulyReversed(group: RouteGroup, trial: RouteTrial): boolean {
   const { responses, changes } = trial.end;
   if (hasSuccess(trial) || responses.at(-1)?.signal !== "final" || group.facts.onceBy[group.name] === "event")
     return false;
-  const payments = writesOfRequest(group).filter((one) => isPayment(group, one));
+  const named = writesOfRequest(group).filter((one) => isPayment(group, one));
+  const payments = named.length > 0 ? named : writesOfRequest(group).filter((one) => mayBePayment(group, one));
   const isReversed = payments.length > 0 && payments.every(({ change }) => isUndone(group, changes, change));
   return isReversed && workAfterRefusal(group, trial) === undefined;
 }
 
+/** Whether the refusal would be true if this extra call undid the payment, and the owner has not said whether it does. */
+export function mayUndoPayment(group: RouteGroup, trial: RouteTrial, { change, side }: StateDifference): boolean {
+  if (change.kind !== "call" || side !== "extra" || trial.fault === undefined || hasSuccess(trial)) return false;
+  const { dependency, route } = routeAt(change.place);
+  const { undoingCalls } = group.facts;
+  const ifSo = { ...group, facts: { ...group.facts, undoingCalls: { ...undoingCalls, [dependency]: [route] } } };
+  return undoingCalls?.[dependency] === undefined && !isTrulyReversed(group, trial) && isTrulyReversed(ifSo, trial);
+}
+
 /** Whether each such payment has one call that undoes it: an unusual call to the same provider, with no other amount. */
 function isUndone(group: RouteGroup, changes: Changes, payment: StateChange): boolean {
+  const { dependency } = routeAt(payment.place);
   const undoing = changes
-    .filter(
-      ({ kind, place }) =>
-        kind === "call" && UNDOES.test(place) && writesOnce(group).every((one) => one.place !== place),
-    )
-    .filter(({ place }) => routeAt(place).dependency === routeAt(payment.place).dependency)
+    .filter(({ kind, place }) => kind === "call" && routeAt(place).dependency === dependency)
+    .filter(({ place }) => writesOnce(group).every((one) => one.place !== place))
+    .filter(({ place }) => UNDOES.test(place) || group.facts.undoingCalls?.[dependency]?.includes(routeAt(place).route))
     .filter((call) => [undefined, amountSentBy(group, payment)].includes(amountSentBy(group, call)));
   return undoing.length > 0 && undoing.length === changes.filter(({ place }) => place === payment.place).length;
 }

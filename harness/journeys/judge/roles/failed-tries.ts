@@ -3,7 +3,7 @@
  * A word such as `failed` is not enough evidence: the trial must show an attempt that failed or skipped its work.
  */
 
-import type { RouteTrial } from "../../../model/run/route-group.ts";
+import type { RouteGroup, RouteTrial } from "../../../model/run/route-group.ts";
 import type { StateChange } from "../../../model/run/state-changes.ts";
 import { isState } from "../../../model/run/usual-names.ts";
 import { isExtraRow } from "../differences.ts";
@@ -19,6 +19,11 @@ export function saysFailed({ cells }: Pick<StateChange, "cells">): boolean {
   return Object.values(cells).some((value) => FAILED.test(value ?? ""));
 }
 
+/** Also knows the owner's own words for that. */
+export function isMarkedFailed(group: RouteGroup, change: StateChange): boolean {
+  return saysFailed(change) || hasListedState(group, change);
+}
+
 /**
  * Whether an extra row seems to record a failed attempt.
  * If no attempt can have failed, a row with an amount must say so in its status column.
@@ -26,8 +31,11 @@ export function saysFailed({ cells }: Pick<StateChange, "cells">): boolean {
 export function looksLikeFailedTry({ group, trial, clean, difference }: DifferenceContext): boolean {
   const { change } = difference;
   const isTry = isDisturbed(trial) || trial.sent.length > clean.sent.length;
-  if (!isTry || !isExtraRow(difference) || usualRows(group, clean, change.place).some(saysFailed)) return false;
-  return movesAmount(group, difference) && failedTriesIn(trial) === 0 ? hasFailedStatus(change) : saysFailed(change);
+  const isMarked = (one: StateChange): boolean => isMarkedFailed(group, one);
+  if (!isTry || !isExtraRow(difference) || usualRows(group, clean, change.place).some(isMarked)) return false;
+  return movesAmount(group, difference) && failedTriesIn(trial) === 0
+    ? hasFailedStatus(group, change)
+    : isMarked(change);
 }
 
 export function isFailedTry(context: DifferenceContext): boolean {
@@ -38,13 +46,18 @@ export function isFailedTry(context: DifferenceContext): boolean {
   const isSkippedRepeat = isOfEachTry(group, change.place);
   if (!movesAmount(group, difference)) return isDisturbed(trial) || isSkippedRepeat || rows.length <= errorsIn(trial);
   const hasFailedCall = writesOnce(group).some((one) => one.kind === "call" && one.place === trial.fault?.place);
-  return hasFailedStatus(change)
+  return hasFailedStatus(group, change)
     ? rows.length <= failedTriesIn(trial)
     : hasFailedCall && rows.length <= errorsIn(trial);
 }
 
-function hasFailedStatus({ cells }: StateChange): boolean {
-  return Object.entries(cells).some(([column, value]) => isState(column) && FAILED.test(value ?? ""));
+function hasFailedStatus(group: RouteGroup, change: StateChange): boolean {
+  const isNamed = Object.entries(change.cells).some(([column, value]) => isState(column) && FAILED.test(value ?? ""));
+  return isNamed || hasListedState(group, change);
+}
+
+function hasListedState({ facts: { failedStates = [] } }: RouteGroup, { place, cells }: StateChange): boolean {
+  return Object.entries(cells).some(([column, value]) => failedStates.includes(`${place}.${column}=${value}`));
 }
 
 /**

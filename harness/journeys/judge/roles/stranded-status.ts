@@ -3,15 +3,33 @@
 import type { RouteGroup, RouteTrial } from "../../../model/run/route-group.ts";
 import { isNumeric, type StateChange, type StateDifference, valueInWords } from "../../../model/run/state-changes.ts";
 import { isState } from "../../../model/run/usual-names.ts";
-import { saysFailed } from "./failed-tries.ts";
+import { RUNNING_STATE } from "../../../model/target/english-words.ts";
+import { isExtraRow } from "../differences.ts";
+import type { DifferenceContext } from "../signs.ts";
+import { isMarkedFailed } from "./failed-tries.ts";
 
 const WORD = /^(?!true$|false$)\p{L}[\p{L} _.-]*$/u;
 
 export interface StrandedStatus {
   /** The column, such as `exports.status`. */
   readonly what: string;
+  readonly value: string;
   readonly found: string;
   readonly expected: string;
+}
+
+/**
+ * Whether a failed request or a job has left an extra row with a status that no baseline has, such as `aborted`.
+ * Only the owner knows whether such a row counts.
+ */
+export function mayBeEndedTry({
+  group,
+  trial,
+  difference,
+}: Pick<DifferenceContext, "group" | "trial" | "difference">): boolean {
+  const hasFailedTry = trial.end.isInJob || trial.end.responses.some(({ reading }) => reading !== "success");
+  const status = hasFailedTry && isExtraRow(difference) ? strandedStatusAt(group, trial, difference) : undefined;
+  return status !== undefined && !RUNNING_STATE.test(status.value);
 }
 
 export function strandedStatusAt(
@@ -26,11 +44,12 @@ export function strandedStatusAt(
 }
 
 export function strandedStatusIn(
-  { trials, facts }: RouteGroup,
-  { place, kind, cells, expires }: StateChange,
-  columns = Object.keys(cells),
+  group: RouteGroup,
+  change: StateChange,
+  columns = Object.keys(change.cells),
 ): StrandedStatus | undefined {
-  if (kind === "call" || expires || saysFailed({ cells })) return undefined;
+  const [{ trials, facts }, { place, kind, cells, expires }] = [group, change];
+  if (kind === "call" || expires || isMarkedFailed(group, change)) return undefined;
   const finished = trials
     .flatMap((one) => (one.kind === "clean" ? one.end.changes : []))
     .filter((one) => one.place === place);
@@ -41,6 +60,6 @@ export function strandedStatusIn(
     const usual = finished.flatMap((one) => [one.cells[column] ?? [], one.was?.[column] ?? []].flat());
     if (usual[0] === undefined || !usual.every(isStatus) || usual.includes(value)) return [];
     const found = `${valueInWords(value)}, which no finished request leaves behind`;
-    return { what, found, expected: valueInWords(usual[0]) };
+    return { what, value, found, expected: valueInWords(usual[0]) };
   })[0];
 }
