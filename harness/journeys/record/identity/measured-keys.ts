@@ -34,6 +34,8 @@ interface MeasuredKey extends RequestPart {
 
 /** The keys of each route. Later recordings and further environments reuse them, so that all of them agree. */
 const keysOf = onceFor((_: JourneyFile) => new Map<string, readonly MeasuredKey[]>());
+/** The routes that only their path makes events, and whose repeat does work again. The run asks about them. */
+const openHooksOf = onceFor((_: JourneyFile) => new Set<string>());
 
 /** Returns the requests, each with its signer and its measured key. The stores are then in an undefined state. */
 export async function withMeasuredKeys(
@@ -42,13 +44,17 @@ export async function withMeasuredKeys(
   recorded: readonly JourneyRequest[],
 ): Promise<readonly JourneyRequest[]> {
   const all = await withSigners(setting.service, await withCheckedHeaders(setting, file, recorded));
-  const keys = keysOf(file);
+  const [keys, openHooks] = [keysOf(file), openHooksOf(file)];
   for (const [route, same] of grouped(all.filter(mayHaveKey), (one) => one.route)) {
     if (keys.has(route)) continue;
     const found = await keysAmong(setting, same, all);
-    if (!keys.has(route)) keys.set(route, found);
+    const isOpen = found.length === 0 && same.every(isOnlyNamedAsEvent) && (await runsAgain(setting, same[0]));
+    if (keys.has(route)) continue;
+    keys.set(route, found);
+    if (isOpen) openHooks.add(route);
   }
   return all.map((one) => {
+    if (openHooks.has(one.route) && isOnlyNamedAsEvent(one)) return withEvidence({ ...one, onceBy: undefined }, file);
     const own = one.key === undefined ? keyIn(one, keys.get(one.route) ?? []) : undefined;
     if (own === undefined) return one;
     // A client may sign its requests too.
@@ -66,6 +72,15 @@ export async function withMeasuredKeys(
       file,
     );
   });
+}
+
+function isOnlyNamedAsEvent({ isOnlyAtHook = false, key, sender, answer }: JourneyRequest): boolean {
+  return isOnlyAtHook && key === undefined && sender === undefined && answer === undefined;
+}
+
+async function runsAgain(setting: ProbeSetting, request: JourneyRequest): Promise<boolean> {
+  const probe = await probeOf(setting, request);
+  return probe === undefined || (await repeatLogsOf(probe, request)) === undefined;
 }
 
 /** One request may hide its key by a defect, or lack an optional one. So each gets a try, first those that differ. */

@@ -1,0 +1,38 @@
+// @module-tag toxiproxy
+import { readFile } from "node:fs/promises";
+import { join } from "node:path";
+import { expect, test } from "vitest";
+import { idemproof } from "../../dev/testing/command.ts";
+import { temporaryFiles } from "../../dev/testing/temporary-files.ts";
+import type { Report } from "../../report/report.ts";
+
+const KIT = new URL("../../dev/testing/studio-kit.js", import.meta.url);
+/** Each route stores a reading of a sensor. Only the last one skips a reading that it has. */
+const SERVER = `import { query, serve } from "${KIT}";
+await query("create table if not exists readings (id serial primary key, sensor text, door text)");
+const store = (rest) => ({ body }) => query("insert into readings (sensor, door) select $1::text, $2" + rest, body.sensor_id, body.door);
+const IF_NEW = " where not exists (select from readings where sensor = $1)";
+serve({ "POST /hook/open": store(""), "POST /hook/promised": store(""), "POST /hook/guarded": store(IF_NEW) }, async () => {});`;
+const SMOKE = `for (const name of ["open", "promised", "guarded"])
+  await fetch(process.env.IDEMPROOF_URL + "/hook/" + name, {
+    method: "POST",
+    headers: { "content-type": "application/json" },
+    body: JSON.stringify({ sensor_id: name, door: "shut" }),
+  });`;
+
+test("a path such as /hook alone asks about a repeat that runs again", { timeout: 300_000 }, async () => {
+  const env = { PORT: "${port}", DATABASE_URL: "${postgres}" };
+  const target = {
+    name: "sensors",
+    start: { command: "exec node server.mjs", env, ready: "GET /health", replicas: 1 },
+    journeys: { smoke: { command: "node smoke.mjs", environments: 1, routes: { "POST /hook/promised": "once" } } },
+  };
+  const files = { "target.yaml": JSON.stringify(target), "server.mjs": SERVER, "smoke.mjs": SMOKE };
+  const directory = await temporaryFiles(files);
+  const options = ["--quick", "--no-minimise", "--report-dir", "out", "--only", "retry-after-answer"];
+  const { stdout, stderr } = await idemproof(["run", "target.yaml", ...options], { directory });
+  const { routes = [] }: Report = JSON.parse(await readFile(join(directory, "out", "report.json"), "utf8"));
+  const failed = routes.flatMap(({ route, result }) => (result === "fail" ? route : []));
+  expect(failed, stdout + stderr).toEqual(["POST /hook/promised"]);
+  expect(stdout.match(/a repeat of POST \S+ runs again/g), stdout).toEqual(["a repeat of POST /hook/open runs again"]);
+});
