@@ -38,7 +38,7 @@ test(
     expect(routes.flatMap(({ route, result }) => (result === "fail" ? route : []))).toEqual(["POST /payouts"]);
     expect(stderr.match(/^starting the replicas|^recording client$/gm), stderr).toHaveLength(2);
     expect(stderr).toMatch(
-      /held duplicates: POST \/charges\n\d+ %, \d+ of \d+ routes? done, about \d+ \w+ left: baselines: POST \/payouts/,
+      /held duplicates: POST \/charges\n\d+ % done.*, about \d+ \w+ left: baselines: POST \/payouts/,
     );
     expect(stderr).not.toContain("baselines: POST /login");
     expect(stderr).toMatch(/the time of each phase:\n.* start\n.* recording\n.* baselines\n/);

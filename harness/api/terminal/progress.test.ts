@@ -107,5 +107,5 @@ test("a journey counts its finished routes", () => {
   const progress = progressOn({ columns: 80, write: (text) => lines.push(text) });
   progress.cells({ done: 9, left: 9, routes: { done: 1, all: 2 }, leftMs: 20_000 }, "");
   progress.end();
-  expect(lines).toEqual(["50 %, 1 of 2 routes done, about 20 s left\n"]);
+  expect(lines).toEqual(["50 % done, 1 of 2 routes finished, about 20 s left\n"]);
 });

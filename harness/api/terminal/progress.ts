@@ -98,7 +98,7 @@ function heartbeat(print: (text: string) => void, everyMs: number, printsAll: bo
     },
     cells: (count, text) => {
       const part = Math.floor(shareOf(count) * PARTS);
-      note(() => `${Math.floor(100 * shareOf(count))} %, ${cellsText(count, text)}`, part !== lastPart);
+      note(() => cellsText(count, text), part !== lastPart);
       lastPart = part;
     },
     waiting: (text) => {
@@ -131,9 +131,12 @@ function shareOf({ done, left }: CellCount): number {
   return done / (done + left);
 }
 
-function cellsText({ routes: { done, all }, leftMs = 0 }: CellCount, text: string): string {
+/** Routes take turns, so most of them finish late. The share of the cells shows the progress until then. */
+function cellsText(count: CellCount, text: string): string {
+  const { routes, leftMs = 0 } = count;
+  const finished = routes.done > 0 ? `, ${routes.done} of ${counted(routes.all, "route")} finished` : "";
   const time = leftMs < 90_000 ? `${10 * Math.ceil(leftMs / 10_000)} s` : `${Math.round(leftMs / 60_000)} min`;
-  return `${done} of ${counted(all, "route")} done${leftMs > 0 ? `, about ${time} left` : ""}${text && `: ${text}`}`;
+  return `${Math.floor(100 * shareOf(count))} % done${finished}${leftMs > 0 ? `, about ${time} left` : ""}${text && `: ${text}`}`;
 }
 
 function barOf(share: number): string {

@@ -82,7 +82,7 @@ test("a change that no route runs is named, and gives no pass", async () => {
 test("a new write that never runs is a question in each report, until its line accepts it", async () => {
   const { write, run, report, directory } = await repository();
   write("server.cjs", SERVER.replace('"gift"', `pool.query("insert into fees values ('gift', 1)")`));
-  const asked = { code: 3, stdout: expect.stringMatching(/^question: server.cjs:6 \(POST \/gifts\) is new/m) };
+  const asked = { code: 3, stdout: expect.stringMatching(/^question: server.cjs:6 \(POST \/gifts\) has new/m) };
   expect(await run()).toMatchObject(asked);
   expect(await idemproof(["check", "reports/latest"], { directory })).toMatchObject(asked);
   for (const file of ["report.md", "report.html", "junit.xml"])

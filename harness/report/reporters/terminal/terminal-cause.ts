@@ -82,10 +82,10 @@ function commandOf({ lead, target }: ToldCause, { again }: CauseOptions): Line {
 }
 
 /** The ids under which the manual and the other commands know the failure, and all its commands. */
-function referenceLines(cause: ToldCause, { page }: CauseOptions): readonly Line[] {
+function referenceLines(cause: ToldCause, { page, again }: CauseOptions): readonly Line[] {
   const { title, lead, others, scenarios, target } = cause;
   const commands = commandLines(lead, target);
-  if (lead.route) return commands;
+  if (lead.route) return again && target ? [["check", again], ...commands] : commands;
   return [
     ["violates", `${lead.invariant}: ${title}`],
     ["found in", `${lead.scenario}${requirementText(cause)}`],
