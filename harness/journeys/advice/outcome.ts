@@ -4,10 +4,11 @@ import { DAMAGES, type Damage } from "../../model/run/damage.ts";
 import type { KeyUse } from "../../model/run/key-use.ts";
 import type { ConfirmedTrial } from "../../model/run/recipe.ts";
 import type { RouteGroup } from "../../model/run/route-group.ts";
-import type { StateDifference } from "../../model/run/state-changes.ts";
+import type { StateChange, StateDifference } from "../../model/run/state-changes.ts";
 import { isRaceForLimit } from "../../model/run/trial-plan.ts";
 import type { ViolationKind } from "../../model/run/violation-kind.ts";
 import type { Assessment } from "../judge/assessment.ts";
+import { writesOnce } from "../judge/right-ends.ts";
 import { damageOf } from "../judge/roles/rank.ts";
 
 export interface Outcome {
@@ -48,6 +49,14 @@ export function hasPassedLimit(outcome: Outcome): boolean {
 /** If the recorded request was refused, the same refusal has the reading `success`. Its user would not call it one. */
 export function hasSuccess({ trial }: Outcome): boolean {
   return trial.end.responses.some(({ reading, status }) => reading === "success" && status < 400);
+}
+
+/** Whether the route's request was only refused, without a fault, and left a write that no other request makes. */
+export function wasRefusedWithEffect({ group, trial, assessment, worst }: Outcome): boolean {
+  const own = trial.end.responses.filter(({ member }) => member === group.name);
+  const isRefused = own.length > 0 && own.every(({ reading }) => reading === "refusal") && !trial.fault;
+  const hasPlace = (changes: readonly StateChange[]) => changes.some(({ place }) => place === worst?.change.place);
+  return isRefused && hasPlace(writesOnce(group)) && !hasPlace(assessment.clean.end.changes);
 }
 
 /** Whether the client got a success, although an expected write is missing and its table is untouched. */

@@ -23,7 +23,7 @@ import { amountsOf, wordsOf } from "../judge/counted-trials.ts";
 import { isSurplus } from "../judge/differences.ts";
 import { amountIn } from "../judge/roles/rank.ts";
 import { shownAmountIn } from "../judge/roles/shown-difference.ts";
-import { hasPassedLimit, hasSuccess, hasTwoWinners, type Outcome } from "./outcome.ts";
+import { hasPassedLimit, hasSuccess, hasTwoWinners, type Outcome, wasRefusedWithEffect } from "./outcome.ts";
 
 const FAULTS = {
   "write-refused": "a database error",
@@ -131,6 +131,7 @@ function whatHappened(outcome: Outcome): string {
   if (hasPassedLimit(outcome)) return "a user got past a limit";
   if (hasTwoWinners(outcome)) return "both requests succeed where only one may,";
   if (worst && isRefusedAtLimit(outcome.trial)) return `a refused request still changed ${siteOfDifference(worst)}`;
+  if (wasRefusedWithEffect(outcome)) return "the user got a refusal, but the request took effect";
   if (kind === "several-results" && outcome.trial.end.decline) return "the user was charged by a retry";
   const ofResponse = OF_RESPONSES[kind];
   if (ofResponse !== undefined || worst === undefined) return ofResponse ?? "the user got a wrong response";

@@ -180,3 +180,10 @@ test("a known failure with the former name of its route still matches, and cover
   expect(comparedWith(reportOfRoutes([renamed]), known).result).toBe("fail");
   expect(knownFileOf([now]).failures.flatMap(Object.keys)).not.toContain("formerName");
 });
+
+test("a refusal that hides its effect is the harm, and not the call", () => {
+  const changes = { once: [call("POST /charges at bank")], actual: [call("POST /charges at bank")] };
+  expect(titlesOf({ route: "POST /pay", ...RACE, statuses: [409, 409], changes })).toEqual([
+    expect.stringContaining("the user got a refusal, but the request took effect in a race"),
+  ]);
+});
