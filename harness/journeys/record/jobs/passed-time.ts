@@ -31,12 +31,11 @@ export function afterTime(
   checkpoint: Checkpoint,
   first: Checkpoint,
   ms: number,
-  all: readonly JourneyRequest[] = [],
+  all: readonly JourneyRequest[],
 ): Checkpoint {
   const seeded = [...tablesIn(first)].flatMap(([place, { rows }]) => (rows.size > 0 ? place : []));
   const kept = [...seeded, ...signInTablesOf(all)];
-  const isKept = (site: string): boolean =>
-    OF_SESSION.test(site) && (all.length === 0 || kept.some((place) => site.startsWith(`${place}.`)));
+  const isKept = (site: string): boolean => OF_SESSION.test(site) && kept.some((place) => site.startsWith(`${place}.`));
   const moves = (epochMs: number, site: string): boolean =>
     Math.abs(epochMs - checkpoint.atMs) < TIME_MS_MAX && !isKept(site);
   const shift = { seconds: -(ms + MARGIN_MS) / 1000, isDeep: true, movesDates: true, moves };

@@ -32,7 +32,7 @@ export async function sendWait(
   if (!age || (due.length === 0 && !passed.some((ms) => (isSaved ? ms <= age.ms : ms === age.ms)))) return undefined;
   // No timer may fire on the aged rows during a later step. Polls go on, because they may do the work of requests.
   const waitingJobs = jobs.flatMap(({ job }) => (job.kind === "polls" ? [] : job));
-  const aged = { ...afterTime(from.checkpoint, target.origin.first, age.ms), waitingJobs };
+  const aged = { ...afterTime(from.checkpoint, target.origin.first, age.ms, route.all), waitingJobs };
   let { before, settled } = await runJob(route, POLLS, aged);
   for (const { job } of firstOfEach(due, (one) => one.route))
     if (job && job.kind !== "polls") ({ settled } = await runJob(route, job, settled));
