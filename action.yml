@@ -1,5 +1,5 @@
 name: Idemproof
-description: Tests whether an HTTP API keeps the promise of its idempotency keys
+description: Tests that a retry, a double click, or a redelivered webhook does not create a second order or payment
 branding: { icon: repeat, color: green }
 inputs:
   target:
