@@ -78,6 +78,7 @@ test.each([
     expect(text).toContain("changed twice");
   expect(stdout).toContain("the run failed: planted");
   expect(stdout).not.toContain("no failure");
+  expect(stdout).toMatch(/^(FAIL|ERROR) .*; [1-9]\d* failures?[,;]/m);
   expect(JSON.parse(await read("report.json"))).toMatchObject({ verdict: "fail", ending: "failed" });
   expect(code, stderr).toBe(exitCode);
 });

@@ -34,7 +34,7 @@ test.each([
 ])("`--known` still matches the report of 9567da2 in %s", async (folder, target, scenario) => {
   const args = ["--quick", "--seed", "7", "--only", scenario, "--known", join(KEPT, folder, "report.json")];
   const { code, stdout, stderr } = await idemproof(["run", target, ...args], { directory });
-  expect(stdout, stderr).toContain("every violation is in the known reports");
+  expect(stdout, stderr).toContain("no new failure, 1 known failure;");
   expect(code).toBe(0);
 });
 

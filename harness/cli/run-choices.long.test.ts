@@ -26,7 +26,7 @@ test("a service that already fails passes with its own report, and fails for wha
   expect(failing.code).toBe(1);
   const before = join(directory, "before", "report.json");
   const again = await runTarget("check-then-act", "again", ["--known", before]);
-  expect(again.stdout).toContain("every violation is in the known reports");
+  expect(again.stdout).toContain("no new failure, 1 known failure;");
   expect(again.code).toBe(0);
   const without = JSON.parse(await readFile(before, "utf8")) as Report;
   const passing = { ...without, verdict: "pass", causes: [], invariants: [], scenarios: [] };

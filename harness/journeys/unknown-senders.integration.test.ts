@@ -14,7 +14,11 @@ async function run(steps: string, flags: readonly string[], { env = {}, settings
   const journeys = { smoke: { ...target.journeys.smoke, environments: 1, ...settings } };
   const directory = await temporaryFiles({ "target.yaml": stringify({ ...target, journeys }) });
   const { code, stdout, stderr } = await idemproof(["run", "target.yaml", "--quick", ...flags], { directory });
-  return { code, questions: stdout.match(/(?<=^question: ).*/gm)?.sort() ?? [], output: stdout + stderr };
+  return {
+    code,
+    questions: stdout.match(/(?<=^question: ).*(?= {2}\[\d+\]$)/gm)?.sort() ?? [],
+    output: stdout + stderr,
+  };
 }
 
 test("a task under any name may leave its work for the next run, and a user's request may not", LIMIT, async () => {

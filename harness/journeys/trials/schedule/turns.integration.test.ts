@@ -94,5 +94,6 @@ test("a decline that has waited for its control run is played again if the token
 test("a kill that ends the sessions costs a route only its cell `crash`", async () => {
   const { output, lines } = await run({ STEPS: "charges", SESSIONS: "1" }, 1, "each-call-fails,holder-killed");
   expect(lines.join()).toContain("Keep its sessions and other state in a store");
-  expect(output).not.toMatch(/not tested|recording smoke again|stopped working/);
+  // The legend and the list of columns that --only leaves out have these words too.
+  expect(output).not.toMatch(/(?<!– )not tested(?!: retry, )|recording smoke again|stopped working/);
 });
