@@ -192,6 +192,16 @@ describe("an extra attempt beside the successful one", () => {
     expect(ruling(answered, played("A500 A201", [attempt("paid"), attempt("paid")], FAULT))).toBe("failure effect");
   });
 
+  test("fails with a status that a baseline has before its job runs", () => {
+    const clean = played("A201", [attempt("paid")], { kind: "clean" }, { beforeJobs: [attempt("offen")] });
+    const leaving = (status: string) =>
+      ruling(
+        group({}, { ...seen(), ...KEYED }, [clean]),
+        played("A500 A201", [attempt(status), attempt("paid")], FAULT),
+      );
+    expect([leaving("offen"), leaving("aborted")]).toEqual(["failure effect", "question may-be-record"]);
+  });
+
   test("may be stored with its refusal, unless it is stuck", () => {
     const refused = (status: string, facts = {}, told = "A402 A402") =>
       ruling(route([attempt("paid")], { ...KEYED, ...facts }), played(told, [attempt(status)], FAULT)).split(" ")[0];

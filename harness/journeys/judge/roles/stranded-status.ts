@@ -29,7 +29,11 @@ export function mayBeEndedTry({
 }: Pick<DifferenceContext, "group" | "trial" | "difference">): boolean {
   const hasFailedTry = trial.end.isInJob || trial.end.responses.some(({ reading }) => reading !== "success");
   const status = hasFailedTry && isExtraRow(difference) ? strandedStatusAt(group, trial, difference) : undefined;
-  return status !== undefined && !RUNNING_STATE.test(status.value);
+  if (status === undefined || RUNNING_STATE.test(status.value)) return false;
+  // A status that a baseline has before its job runs marks work that is still to come.
+  return !group.trials
+    .flatMap(({ end }) => end.beforeJobs ?? [])
+    .some(({ place, cells }) => place === difference.change.place && Object.values(cells).includes(status.value));
 }
 
 export function strandedStatusAt(
