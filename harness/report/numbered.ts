@@ -16,27 +16,51 @@ export interface Answer {
   readonly line?: string | undefined;
 }
 
-export type NumberedFinding = {
+interface Numbered {
   readonly number: number;
   /** One for each word. A question about several subjects has the others in `allAnswers`. */
   readonly answers: readonly Answer[];
   readonly allAnswers: readonly Answer[];
-} & ({ readonly failure: ToldCause } | { readonly question: Warning });
+}
+
+export type NumberedFailure = Numbered & { readonly failure: ToldCause };
+export type NumberedQuestion = Numbered & { readonly question: Warning };
+export type NumberedFinding = NumberedFailure | NumberedQuestion;
+
+/** All causes in reading order. Those that fail the run come first, and have their numbers. */
+export function numberedCauses(report: Report): readonly ToldCause[] {
+  return toldCauses(report).map((one, index) => (one.isAdvice || one.isKnown ? one : { ...one, number: index + 1 }));
+}
 
 export function numberedFindings(report: Report): readonly NumberedFinding[] {
-  const failures = toldCauses(report).filter(({ isAdvice, isKnown }) => !isAdvice && !isKnown);
+  const failures = numberedCauses(report).filter(({ number }) => number !== undefined);
   return [
     ...failures.map((failure) => ({ failure, allAnswers: answersToFailure(failure) })),
     ...questionsOf(report).map((question) => ({ question, allAnswers: answersToQuestion(question) })),
   ].map((one, index) => ({ ...one, number: index + 1, answers: firstOfEach(one.allAnswers, ({ word }) => word) }));
 }
 
+export function numberedQuestions(report: Report): readonly NumberedQuestion[] {
+  return numberedFindings(report).filter((one) => "question" in one);
+}
+
+/** Each answer to a finding, with the command that gives it. Empty if the run had no target file. */
+export function answerCommands(
+  report: Report,
+  { number, answers }: Pick<Numbered, "number" | "answers">,
+): Warning["choices"] {
+  return answers.flatMap(({ when, word }) => {
+    const line = acceptCommandOf(report, number, word);
+    return line === undefined ? [] : { when, line };
+  });
+}
+
 /** Undefined if the run had no target file, such as a run with `--url`. */
-export function acceptCommandOf({ recipe }: Report, number: number, word?: string): string | undefined {
+export function acceptCommandOf({ recipe }: Report, number: number, word: string): string | undefined {
   const [, program, path] = /^(.*?) replay (.*?[/\\]report\.json'?)/.exec(recipe?.command ?? "") ?? [];
   if (recipe?.source.kind !== "file" || path === undefined) return undefined;
   const report = /^reports[/\\]latest[/\\]/.test(path) ? [] : ["--report", path];
-  return [program, "accept", number, word ?? [], report].flat().join(" ");
+  return [program, "accept", number, word, ...report].join(" ");
 }
 
 function answersToFailure({ lead: { route, operation = "" } }: ToldCause): readonly Answer[] {

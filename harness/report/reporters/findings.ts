@@ -1,6 +1,7 @@
 /** One record for each cause of a report, from the same list that the terminal and the pages show. */
 import { lineText } from "../../core/source-line.ts";
 import { triggerText } from "../failures/trigger.ts";
+import { numberedCauses } from "../numbered.ts";
 import type { Report, ReportedViolation } from "../report.ts";
 import { scriptNameOf } from "../reported-script.ts";
 import type { ReportedFinding } from "../run-summary-schema.ts";
@@ -9,7 +10,6 @@ import { sourceOf } from "./failures/failure-source.ts";
 import { defectsText, fixedGroupsOf } from "./failures/known-text.ts";
 import { shownFailure } from "./failures/shown-failure.ts";
 import { permitText, plainHeadline, type ToldCause, toldCauses } from "./failures/told-causes.ts";
-import { numberedCauses } from "./numbered-causes.ts";
 
 export function findingsOf(report: Report): ReportedFinding[] {
   const open = numberedCauses(report).filter(({ isAdvice }) => !isAdvice);

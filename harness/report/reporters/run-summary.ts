@@ -1,7 +1,7 @@
 /** Makes `summary.json`, from a report or from the error that prevented one. */
 
 import { notCovered, untestedJobsIn } from "../not-covered.ts";
-import { numberedFindings } from "../numbered.ts";
+import { numberedQuestions } from "../numbered.ts";
 import type { Report } from "../report.ts";
 import type { RunSummary } from "../run-summary-schema.ts";
 import { resultOf } from "./failures/known-text.ts";
@@ -15,9 +15,10 @@ export const SUMMARY = "summary.json";
 
 export function runSummaryOf(report: Report): RunSummary {
   const result = resultOf(report);
-  const questions = numberedFindings(report).flatMap((one) =>
-    "question" in one ? { number: one.number, ...questionOf(one.question, report) } : [],
-  );
+  const questions = numberedQuestions(report).map(({ number, question }) => ({
+    number,
+    ...questionOf(question, report),
+  }));
   const reasons = result === "pass" ? [] : reasonsOf(report);
   const open = notCovered(report);
   const untestedJobs = untestedJobsIn(report);

@@ -9,11 +9,8 @@ import { singleQuestions } from "./questions.ts";
 export const TABLES_NAMED_MAX = 6;
 const FILE = /^file:/;
 
-/**
- * Returns a text such as `watched the tables orders, users; calls to stripe, mail`. With `isShort`, tables are counted
- * instead of named.
- */
-export function watchedText(report: Report, isShort = false): string {
+/** Returns a text such as `watched the tables orders, users; calls to stripe, mail`. */
+export function watchedText(report: Report): string {
   if (selectedNoRoute(report)) return "watched no effects, because --since selected no route";
   const candidates = candidatesIn(report);
   if (placesIn(report).length === 0 && candidates.length > 0)
@@ -24,7 +21,7 @@ export function watchedText(report: Report, isShort = false): string {
     return "read no effects, because the time of --budget was over";
   return isResponsesOnly(report)
     ? "watched no effects: this run judged responses only, so it can miss a duplicate effect"
-    : `watched ${placesIn(report, isShort).join("; ")}`;
+    : `watched ${placesIn(report).join("; ")}`;
 }
 
 export function isResponsesOnly(report: Report): boolean {
@@ -51,7 +48,7 @@ function candidatesIn({ verdict, watched, weakEvidence }: Report): readonly stri
   return verdict === "inconclusive" ? [...new Set(names.filter(isUnclear))] : [];
 }
 
-function placesIn(report: Report, isShort = false): readonly string[] {
+function placesIn(report: Report): readonly string[] {
   if (report.starts !== undefined) return report.books.effects ? ["the effects in the mock API"] : [];
   const { source } = report.recipe ?? {};
   if (source?.kind === "direct" && source.effects && report.books.effects) return [`the list ${source.effects}`];
@@ -59,13 +56,6 @@ function placesIn(report: Report, isShort = false): readonly string[] {
   const reads = groups.filter(({ hasRead }) => hasRead).map(({ name }) => `the read request of ${name}`);
   const sources = sourcesOf(report);
   const tables = isKeylessRun(report) ? writtenFirst(sources.tables, report) : sources.tables;
-  const { length } = tablesAndFiles(tables)[0];
-  if (isShort && length > 1)
-    return [
-      `${length} tables`,
-      ...namedPlaces({ ...sources, tables: tables.filter((name) => FILE.test(name)) }),
-      ...reads,
-    ];
   return [...namedPlaces({ ...sources, tables }), ...reads];
 }
 

@@ -4,7 +4,7 @@
  */
 
 import type { VNode } from "preact";
-import { numberedFindings } from "../../numbered.ts";
+import { numberedQuestions } from "../../numbered.ts";
 import type { Report } from "../../report.ts";
 import { capitalized } from "../capitalized.ts";
 import { likelyFacts, type Warning } from "../questions.ts";
@@ -13,7 +13,7 @@ import { TraceView } from "./failures/trace-view.tsx";
 import { Table } from "./table.tsx";
 
 export function Questions({ report }: { report: Report }): VNode | null {
-  const questions = numberedFindings(report).flatMap((one) => ("question" in one ? one : []));
+  const questions = numberedQuestions(report);
   if (questions.length === 0) return null;
   return (
     <ul id="questions" class="reasons">

@@ -1,12 +1,11 @@
 /** The whole report as one HTML file. It works without a network and without scripts. */
 
 import type { Excerpt } from "../../failures/excerpt.ts";
-import { numberedFindings } from "../../numbered.ts";
+import { numberedCauses } from "../../numbered.ts";
 import type { Report } from "../../report.ts";
 import { counted } from "../counted.ts";
 import { failureCounts, knownNoun } from "../failures/known-text.ts";
 import { shownFailure } from "../failures/shown-failure.ts";
-import { toldCauses } from "../failures/told-causes.ts";
 import { Changes } from "./changes.tsx";
 import { Checked } from "./checked.tsx";
 import { documentOf } from "./document.tsx";
@@ -44,10 +43,7 @@ interface PageProps {
 }
 
 function pageOf({ report, excerpts }: PageProps): string {
-  const numbered = numberedFindings(report);
-  const causes = toldCauses(report).map((told) => {
-    const { number } = numbered.find((one) => "failure" in one && one.failure.lead.id === told.lead.id) ?? {};
-    const cause = { ...told, number };
+  const causes = numberedCauses(report).map((cause) => {
     const excerpt = excerpts.find(({ violation }) => violation === cause.lead.id) ?? null;
     return { cause, excerpt, headline: headlineOf(shownFailure(cause), excerpt) };
   });

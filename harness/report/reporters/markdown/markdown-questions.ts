@@ -1,5 +1,5 @@
 /** The open questions in Markdown, as items of a list. */
-import { acceptCommandOf, numberedFindings } from "../../numbered.ts";
+import { answerCommands, numberedQuestions } from "../../numbered.ts";
 import type { Report } from "../../report.ts";
 import { traceLines } from "../failures/trace-text.ts";
 import { likelyFacts, numberText, type Warning } from "../questions.ts";
@@ -9,14 +9,10 @@ import { cell } from "./markdown-cell.ts";
 import { MARKS } from "./markdown-scorecard.ts";
 
 export function questionsMarkdown(report: Report): readonly string[] {
-  return numberedFindings(report).flatMap((finding) => {
-    if (!("question" in finding)) return [];
-    const { question, number, answers } = finding;
+  return numberedQuestions(report).flatMap((finding) => {
+    const { question, number } = finding;
     const trace = question.repeat?.likely?.trace;
-    const commands = answers.flatMap(({ when, word }) => {
-      const command = acceptCommandOf(report, number, word);
-      return command === undefined ? [] : [`# ${when}`, command];
-    });
+    const commands = answerCommands(report, finding).flatMap(({ when, line }) => [`# ${when}`, line]);
     return [
       `- ${MARKS.inconclusive} question: ${cell(question.message + numberText(number))}`,
       ...table(question),

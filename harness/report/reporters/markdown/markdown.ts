@@ -1,7 +1,7 @@
 /** The report for pull requests and job summaries. */
 
 import { contractText } from "../../contract-text.ts";
-import { numberedFindings } from "../../numbered.ts";
+import { numberedCauses, numberedFindings } from "../../numbered.ts";
 import { hasContract, textsFromParts } from "../../parts/report-parts.ts";
 import { MERGE_DECIDES, shardFinding } from "../../parts/shard-report.ts";
 import type { Report } from "../../report.ts";
@@ -14,7 +14,6 @@ import { findingOf } from "../findings.ts";
 import { FIT_TITLE, fitRows } from "../fit-rows.ts";
 import { gapsBesideScorecard } from "../gaps/open-scenarios.ts";
 import { skipCountLines } from "../gaps/skip-counts.ts";
-import { numberedCauses } from "../numbered-causes.ts";
 import { partsLines } from "../parts-text.ts";
 import { printable } from "../printable.ts";
 import { proofOfRun } from "../proof-table.ts";

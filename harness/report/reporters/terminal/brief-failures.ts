@@ -6,7 +6,7 @@ import type { Lines } from "./shared-room.ts";
 import { type CauseOptions, causeLines } from "./terminal-cause.ts";
 import type { Colors } from "./terminal-style.ts";
 
-/** If the finding is too long, its trace loses the logs, and then the steps that are furthest from the harm. */
+/** If the finding is too long, its trace loses the steps that are furthest from the harm. */
 export function worstLines(cause: ToldCause, room: number, options: CauseOptions, colors: Colors): Lines {
   const failure = cause.recipe?.failure ?? cause.lead;
   let lines = causeLines(cause, options, colors);
@@ -22,7 +22,7 @@ function withFailure(cause: ToldCause, failure: ReportedViolation): ToldCause {
 }
 
 export function* shorterTraces(whole: ReportedTrace): Generator<ReportedTrace> {
-  let trace: ReportedTrace = { ...whole, logs: [] };
+  let trace = whole;
   yield trace;
   for (const row of leastImportantFirst(whole.rows)) {
     trace = { ...trace, rows: trace.rows.map((one) => (one === row ? { ...one, isFolded: true } : one)) };

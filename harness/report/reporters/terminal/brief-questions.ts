@@ -1,13 +1,12 @@
 /** A question in the brief report: its evidence, and a command for each answer. */
 import { lineText } from "../../../core/source-line.ts";
 import { truncated } from "../../../core/truncated.ts";
-import type { NumberedFinding } from "../../numbered.ts";
+import { answerCommands, type NumberedQuestion } from "../../numbered.ts";
 import type { Report } from "../../report.ts";
 import { codeLines, excerptIn } from "../failures/code-lines.ts";
 import { traceLines } from "../failures/trace-text.ts";
 import { answerLines, evidenceLines, likelyFacts, numberText, type Warning } from "../questions.ts";
 import { shownChoices } from "../repeat-table.ts";
-import { acceptLines } from "./accept-lines.ts";
 import { shorterTraces } from "./brief-failures.ts";
 import { few } from "./brief-notes.ts";
 import type { Lines } from "./shared-room.ts";
@@ -17,8 +16,6 @@ import { LINE_CHARACTERS_MAX, paragraph } from "./wrapped.ts";
 const TRACE_LINES_MAX = 24;
 const TABLE_LINES_MAX = 12;
 
-type Asked = NumberedFinding & { readonly question: Warning };
-
 interface QuestionOptions {
   readonly width?: number | undefined;
   /** Only the first finding of a report has room for the trace of a likely defect. */
@@ -27,7 +24,7 @@ interface QuestionOptions {
 
 export function briefQuestion(
   report: Report,
-  finding: Asked,
+  finding: NumberedQuestion,
   { width, hasTrace }: QuestionOptions,
   colors: Colors,
 ): Lines {
@@ -41,7 +38,7 @@ export function briefQuestion(
     : few(evidenceLines(question), TABLE_LINES_MAX, "route");
   const unrun = report.since?.unrunWrites?.find((one) => lineText(one) === question.name);
   const code = question.joins ? [] : codeLines(excerptIn(report.code, unrun ?? question.repeat?.source?.[0]));
-  const commands = acceptLines(report, finding, width);
+  const commands = answerCommands(report, finding);
   return [
     ...questionHead(finding, width, colors),
     ...(facts[0] ?? []),
@@ -49,11 +46,11 @@ export function briefQuestion(
     ...evidence.map((line) => `  ${line}`.trimEnd()),
     ...facts.slice(1).flat(),
     // Without a target file, there is nothing for `accept` to edit.
-    ...(commands.length > 0 ? commands : answerLines(shownChoices(question), width)),
+    ...answerLines(commands.length > 0 ? commands : shownChoices(question), width),
   ];
 }
 
-export function questionHead({ question, number }: Asked, width: number | undefined, colors: Colors): Lines {
+export function questionHead({ question, number }: NumberedQuestion, width: number | undefined, colors: Colors): Lines {
   return paragraph(`question: ${question.message}${numberText(number)}`, width).map(colors.yellow);
 }
 

@@ -4,16 +4,16 @@
  */
 
 import pc from "picocolors";
-import { type NumberedFinding, numberedFindings } from "../../numbered.ts";
+import { answerCommands, type NumberedFailure, numberedFindings } from "../../numbered.ts";
 import { isJourneyRun } from "../../parts/report-parts.ts";
 import type { Report } from "../../report.ts";
 import { CHANGES_SHOWN_MAX, knownLines, resultOf } from "../failures/known-text.ts";
-import { type ToldCause, toldCauses } from "../failures/told-causes.ts";
+import { toldCauses } from "../failures/told-causes.ts";
 import { isOnlyAssumed } from "../fit-rows.ts";
 import { printable } from "../printable.ts";
+import { answerLines } from "../questions.ts";
 import { scorecardOf, withoutScorecard } from "../scorecard.ts";
 import { selectionLines } from "../selection-lines.ts";
-import { acceptLines } from "./accept-lines.ts";
 import { worstLines } from "./brief-failures.ts";
 import { briefNotes, few } from "./brief-notes.ts";
 import { briefQuestion, questionHead } from "./brief-questions.ts";
@@ -65,7 +65,7 @@ export function briefReport(given: Report, options: TerminalOptions): string {
     fitLines(report, colors),
     linesOf([...knownLines(report, CHANGES_SHOWN_MAX, true), ...toleratedLines(report, options, colors)]),
     [
-      ...linesOf(failures.map((one) => causeLine({ ...one.failure, number: one.number }, options, colors))),
+      ...linesOf(failures.map((one) => causeLine(one.failure, options, colors))),
       ...(isAskedInList ? asked.flat() : questions.flatMap((one) => questionHead(one, options.width, colors))),
     ],
     [
@@ -81,16 +81,15 @@ export function briefReport(given: Report, options: TerminalOptions): string {
 
 function failureLines(
   report: Report,
-  { failure, number, answers }: NumberedFinding & { readonly failure: ToldCause },
+  { failure, number, answers }: NumberedFailure,
   options: TerminalOptions,
   colors: Colors,
 ): Lines {
-  const cause = { ...failure, number };
   // The command says once how to accept any failure for now.
   const own = answers.filter(({ word }) => word !== "known");
   return [
-    ...worstLines(cause, FAILURE_LINES_MAX, options, colors).slice(0, -1),
-    ...acceptLines(report, { number, answers: own }, options.width),
+    ...worstLines(failure, FAILURE_LINES_MAX, options, colors).slice(0, -1),
+    ...answerLines(answerCommands(report, { number, answers: own }), options.width),
   ];
 }
 

@@ -24,6 +24,7 @@ import {
   toldCauses,
 } from "../failures/told-causes.ts";
 import { headlineOf } from "../html/headline.ts";
+import { numberText } from "../questions.ts";
 import { type Colors, MARKS, mark } from "./terminal-style.ts";
 import { hanging, LINE_CHARACTERS_MAX } from "./wrapped.ts";
 
@@ -54,7 +55,7 @@ export function causeLines(cause: ToldCause, options: CauseOptions, colors: Colo
     line.startsWith(">") ? colors.bold(`    ${line}`) : colors.dim(truncated(`    ${line}`, width - 1)),
   );
   return [
-    colors.bold(causeHeadline(cause, options, colors)) + numberText(cause),
+    colors.bold(causeHeadline(cause, options, colors)) + numberText(cause.number),
     ...(shown.route || headline(cause, options).endsWith(shown.message.slice(1))
       ? []
       : hanging("    ", shown.message, width)),
@@ -110,11 +111,7 @@ function causeHeadline(cause: ToldCause, options: CauseOptions, colors: Colors):
 
 export function causeLine(cause: ToldCause, options: CauseOptions, colors: Colors): string {
   const [line] = sourceOf(cause) ?? [];
-  return causeHeadline(cause, options, colors) + (line ? ` at ${lineText(line)}` : "") + numberText(cause);
-}
-
-function numberText({ number }: ToldCause): string {
-  return number === undefined ? "" : `  [${number}]`;
+  return causeHeadline(cause, options, colors) + (line ? ` at ${lineText(line)}` : "") + numberText(cause.number);
 }
 
 export function limitLines({ limits = [] }: Report, colors: Colors): readonly string[] {

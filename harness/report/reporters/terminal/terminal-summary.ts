@@ -2,7 +2,7 @@
 
 import { exitCodeOf } from "../../../core/exit.ts";
 import { contractText } from "../../contract-text.ts";
-import { numberedFindings } from "../../numbered.ts";
+import { answerCommands, numberedFindings, numberedQuestions } from "../../numbered.ts";
 import { hasContract, isJoined } from "../../parts/report-parts.ts";
 import type { Report } from "../../report.ts";
 import { counted } from "../counted.ts";
@@ -11,13 +11,12 @@ import { toldCauses } from "../failures/told-causes.ts";
 import { nextSteps } from "../gaps/next-steps.ts";
 import { obstaclesBesideScorecard, openBesideScorecard } from "../gaps/open-scenarios.ts";
 import { partsLines } from "../parts-text.ts";
-import { questionLines, questionsOf, singleQuestions } from "../questions.ts";
+import { answerLines, questionLines, questionsOf, singleQuestions } from "../questions.ts";
 import { countsLabel, countsText, knownText } from "../reconciled-keys.ts";
 import { resumeText } from "../resume-text.ts";
 import { routeCounts, trialsIn, workText } from "../route-rows.ts";
 import { summaryRows } from "../summary-rows.ts";
 import { hasRunOutOfTime, isResponsesOnly, selectedNoRoute } from "../watched-text.ts";
-import { acceptLines } from "./accept-lines.ts";
 import { type Ending, lastLine, timeText } from "./last-line.ts";
 import { type Colors, MARKS, mark } from "./terminal-style.ts";
 
@@ -41,10 +40,8 @@ export function harmLines(report: Report, colors: Colors): readonly string[] {
 
 /** Each question in full: with the lines for the target file, and the commands that write them. */
 export function openQuestionLines(report: Report, colors: Colors): readonly string[] {
-  return numberedFindings(report)
-    .flatMap((one) =>
-      "question" in one ? [...questionLines(one.question, one.number), ...acceptLines(report, one)] : [],
-    )
+  return numberedQuestions(report)
+    .flatMap((one) => [...questionLines(one.question, one.number), ...answerLines(answerCommands(report, one))])
     .map(colors.yellow);
 }
 

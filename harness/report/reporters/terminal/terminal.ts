@@ -1,6 +1,7 @@
 /** The report for the terminal with `--verbose`: every scenario, invariant, and failure. The summary comes last. */
 
 import pc from "picocolors";
+import { numberedCauses } from "../../numbered.ts";
 import { textsFromParts } from "../../parts/report-parts.ts";
 import type { Report } from "../../report.ts";
 import { counted } from "../counted.ts";
@@ -8,7 +9,6 @@ import { knownLines, resultOf, stateOf } from "../failures/known-text.ts";
 import { foldedSkips } from "../gaps/folded-skips.ts";
 import { gapsOf } from "../gaps/gaps.ts";
 import { keyRows } from "../key-table.ts";
-import { numberedCauses } from "../numbered-causes.ts";
 import { printable } from "../printable.ts";
 import { proofOfRun } from "../proof-table.ts";
 import { remarksOf, remarkText } from "../remarks.ts";
