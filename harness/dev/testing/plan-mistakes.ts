@@ -2,13 +2,11 @@
 
 import type { FaultStep } from "../../model/run/fault.ts";
 import { phaseOfCall } from "../../model/run/outbound.ts";
-import type { AttemptPlan, Endpoint, Step } from "../../model/run/scenario.ts";
+import type { AttemptPlan, During, Endpoint, Step } from "../../model/run/scenario.ts";
 import { isWorkFault } from "../../model/run/work.ts";
 import { hasSharedText } from "../../model/target/operation.ts";
 import type { VariationName } from "../../model/target/payload-variation.ts";
 import type { TargetFacts } from "./plan-contexts.ts";
-
-type During = Extract<Step, { do: "during" }>;
 
 /** These faults affect the steps that follow them, so they need no inner steps. */
 const RESTARTS: readonly FaultStep["fault"][] = [

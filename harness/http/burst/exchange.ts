@@ -107,12 +107,12 @@ function open(base: URL, connection: Socket, settlement: Settlement): Opening {
   return { done, isDone: () => isDone };
 }
 
-/** Returns an error if the request cannot be written, for example because a header has a line break. */
 /** Fills in `OWN_HOST` in a flat list of header names and values. */
 export function withOwnHost(headers: readonly string[], host: string): readonly string[] {
   return headers.map((text) => text.replaceAll(OWN_HOST, host));
 }
 
+/** Returns an error if the request cannot be written, for example because a header has a line break. */
 function send(
   base: URL,
   request: HttpRequest,

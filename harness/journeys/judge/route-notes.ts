@@ -1,6 +1,6 @@
 /** Collects the informational notes about a route, which the report shows beside its failures and questions. */
 
-import { firstOfEach, grouped } from "../../core/grouped.ts";
+import { firstOfEach } from "../../core/grouped.ts";
 import type { WatchedTables } from "../../model/run/footprint.ts";
 import { plainPlaces } from "../../model/run/plain-places.ts";
 import type { RouteGroup } from "../../model/run/route-group.ts";
@@ -82,7 +82,7 @@ function strandedByKill(group: RouteGroup): readonly string[] {
       return status ? { ...status, text: `after ${words}${when}, ${status.what} is ${status.found}` } : [];
     });
   });
-  return [...grouped(all, ({ what }) => what).values()].map(([{ text }]) => text);
+  return firstOfEach(all, ({ what }) => what).map(({ text }) => text);
 }
 
 /**
@@ -106,10 +106,9 @@ function halfDone(group: RouteGroup): readonly string[] {
 
 /** The tables that the routes watched, and what one request to each route writes. */
 export function watchedBy(groups: readonly RouteGroup[]): WatchedTables {
-  const footprints = grouped(groups.flatMap(routeFootprints), ({ operation, name }) => `${operation} ${name}`);
   return {
     tables: [...new Set(groups.flatMap(({ tables }) => tables))],
-    footprints: [...footprints.values()].map(([first]) => first),
+    footprints: firstOfEach(groups.flatMap(routeFootprints), ({ operation, name }) => `${operation} ${name}`),
     omitted: [...new Set(groups.flatMap(({ omitted }) => omitted))],
     gaps: gapsIn([]),
     warnings: [],

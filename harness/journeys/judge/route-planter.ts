@@ -1,5 +1,6 @@
 /** Plants a defect into the trials of a route, and judges them again. */
 
+import { onceFor } from "../../core/once-for.ts";
 import type { AnyPlanter } from "../../model/judging/place.ts";
 import type { History, RunHistory } from "../../model/run/history.ts";
 import { judgeTrials, obstaclesIn, sentTrials, violationsIn } from "./judge-trials.ts";
@@ -9,12 +10,12 @@ import { roleQuestions } from "./route-questions.ts";
 export function routePlanter(run: RunHistory): AnyPlanter {
   /** The pairs of defect and predicted outcome that the full judge has confirmed once. */
   const confirmed = new Set<string>();
-  const countsIn = (history: History) => {
+  const countsIn = onceFor((history: History) => {
     const check = judgeTrials(history, run);
     const doubts = sentTrials(history).flatMap((trial) => [...trial.doubts, ...trial.proved]).length;
     const open = doubts + Number(obstaclesIn(history).length > 0);
     return { failures: violationsIn(check).length, open, limited: check.limited.length };
-  };
+  });
   return {
     places: routePlaces(run),
     outcomeOf(place, defect, victims) {

@@ -1,9 +1,7 @@
 /** Injects a fault at each statement of a request in turn. Each statement gets an operation of its own. */
-import type { AttemptPlan, Endpoint, PlanContext, Step } from "../../model/run/scenario.ts";
+import type { AttemptPlan, During, Endpoint, PlanContext, Step } from "../../model/run/scenario.ts";
 import type { StatementFault, StatementPlace } from "../../model/run/statement-fault.ts";
 import { withTwin } from "./stopping-clients.ts";
-
-export type During = Extract<Step, { do: "during" }>;
 
 /**
  * The maximum number of statements that get a fault, because a request may send hundreds. Half are taken from the end,

@@ -9,8 +9,8 @@
 
 import { kindOf } from "../../core/placeholder.ts";
 import { requestsIn } from "../../model/run/recipe.ts";
-import type { AttemptPlan, Endpoint, PlanContext, Step } from "../../model/run/scenario.ts";
-import { atStatements, type During, type NumberedPlace, placesFor } from "./at-statements.ts";
+import type { AttemptPlan, During, Endpoint, PlanContext, Step } from "../../model/run/scenario.ts";
+import { atStatements, type NumberedPlace, placesFor } from "./at-statements.ts";
 import { times } from "./attempts.ts";
 
 /**

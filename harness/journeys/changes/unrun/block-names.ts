@@ -2,6 +2,7 @@
  * Names a block of code by its function and its condition, such as `Wallet.pay > if amount`. The name has no line
  * numbers or numeric values, so most edits do not change it.
  */
+import { truncated } from "../../../core/truncated.ts";
 import { declaredRoutesOf } from "../syntax/declared-routes.ts";
 import { type Branch, type CallSite, isClass, nodesAround, type SyntaxNode } from "../syntax/syntax-node.ts";
 
@@ -37,7 +38,7 @@ export function branchesOf({ node, from, to }: CallSite): readonly Branch[] {
 /** Returns a branch's condition as written in the source, such as `if amount > 100`. */
 export function conditionOf({ keyword, test }: Branch, text: string): string {
   const whole = `${keyword} ${test ? text.slice(test.from, test.to) : ""}`.replace(/\s+/g, " ").trim();
-  return whole.length > CONDITION_CHARACTERS_MAX ? `${whole.slice(0, CONDITION_CHARACTERS_MAX)}…` : whole;
+  return truncated(whole, CONDITION_CHARACTERS_MAX);
 }
 
 /** Returns a branch's condition without numbers and symbols. For example, `if (amount > 100)` gives `if amount`. */

@@ -2,7 +2,7 @@
  * Computes the write counts and table roles for each group of related messages, and lists what its trials cannot show.
  */
 
-import { grouped } from "../../../../core/grouped.ts";
+import { firstOfEach } from "../../../../core/grouped.ts";
 import type { Footprints, Question, WatchedTables } from "../../../../model/run/footprint.ts";
 import { echoesSetup, isScheduledPair, type RelatedGroup } from "../../../../model/run/related.ts";
 import { gapsIn } from "../../../../model/run/watch-gaps.ts";
@@ -37,9 +37,9 @@ export function relatedTables(groups: readonly RelatedGroup[]): WatchedTables {
   // If tables were watched but showed no effect, the obstacles explain why.
   const isEmpty = footprints.length === 0 && tables.length > 0;
   const blindSpots = [...undecided, ...(isEmpty ? groups.flatMap(groupObstacles) : [])];
-  const distinct = [...grouped(footprints, ({ operation, name }) => `${operation} ${name}`).values()];
+  const distinct = firstOfEach(footprints, ({ operation, name }) => `${operation} ${name}`);
   const warnings = groups.flatMap(keyQuestions);
-  return { tables, footprints: distinct.map(([first]) => first), omitted, gaps: gapsIn(groups), warnings, blindSpots };
+  return { tables, footprints: distinct, omitted, gaps: gapsIn(groups), warnings, blindSpots };
 }
 
 function keyQuestions({ name, resentCalls = [] }: RelatedGroup): readonly Question[] {
