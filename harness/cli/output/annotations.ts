@@ -42,7 +42,7 @@ function ofNewRoutes({ routeList, target, weakEvidence }: Report): readonly stri
   return newRoutesIn(routeList)
     .slice(0, ANNOTATIONS_MAX)
     .map(({ route, code }) => {
-      const text = questions.filter(({ name }) => name === route).flatMap(questionLines);
+      const text = questions.filter(({ name }) => name === route).flatMap((one) => questionLines(one));
       const title = escaped(`${target}: no test sends ${route}`, true);
       return `::warning ${placeOf(code)}title=${title}::${escaped(text.join("\n"), false)}`;
     });

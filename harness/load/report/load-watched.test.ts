@@ -1,6 +1,7 @@
 import { expect, test } from "vitest";
 import { withFewQuestions } from "../../report/remarks/few-questions.ts";
-import { joinedWarnings, type Warning } from "./load-watched.ts";
+import type { LoadReport } from "./load-report.ts";
+import { doubtLines, joinedWarnings, type Warning } from "./load-watched.ts";
 
 function about(name: string, harm: "twice" | "lost" = "lost"): Warning {
   return {
@@ -14,6 +15,11 @@ function about(name: string, harm: "twice" | "lost" = "lost"): Warning {
 test("one question has the harms that two windows found at a place", () => {
   const all = joinedWarnings([about("outbox"), about("outbox"), about("outbox", "twice")]);
   expect(withFewQuestions(all, undefined)).toMatchObject([{ name: "outbox", harms: ["twice", "lost"] }]);
+});
+
+test("the questions of a load have no numbers, because `accept` cannot answer them", () => {
+  const report: Partial<LoadReport> = { weakEvidence: [about("outbox")], steps: [], thresholds: [] };
+  expect(doubtLines(report as LoadReport)[0]).toBe("question: outbox");
 });
 
 test("joining the questions of two shards drops no place", () => {

@@ -86,7 +86,7 @@ export function doubtLines(report: LoadReport): readonly string[] {
       ...unjudgedRemarks({ ...(watched && { watched }) }).slice(0, 1),
       ...warningRemarks(report),
     ].map(remarkText),
-    ...weakEvidence.filter(isQuestion).flatMap(questionLines),
+    ...weakEvidence.filter(isQuestion).flatMap((one) => questionLines(one)),
     ...defaultLimitLines(report),
   ];
 }
