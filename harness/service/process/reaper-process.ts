@@ -167,7 +167,7 @@ async function end(): Promise<void> {
   await Promise.race([Promise.all([...kept.values()].map(({ log }) => log.close())), sleep(LAST_LINES_MS)]);
   for (const left of await Promise.all(cleanups.map(cleanUp))) if (left !== null) reply({ left });
   for (const directory of directories) await remove(directory);
-  for (const database of opened?.newDatabases() ?? []) reply({ database });
+  if (opened) reply({ databases: opened.newDatabases() });
   if (process.connected) process.disconnect();
   setTimeout(() => process.kill(process.pid, "SIGKILL"), THREAD_MS);
   await opened?.close();

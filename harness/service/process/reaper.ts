@@ -160,8 +160,8 @@ export class Reaper implements AsyncDisposable {
       this.onBlock(message.blocked);
       return;
     }
-    if ("database" in message) {
-      removeAtEnd(message.database);
+    if ("databases" in message) {
+      removeAtEnd(message.databases);
       return;
     }
     if ("left" in message) {

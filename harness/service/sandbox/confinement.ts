@@ -10,7 +10,7 @@ import type { Launched } from "../process/launch.ts";
 import type { Exit, StartCommand } from "../process/reaper-messages.ts";
 import type { FromThread, ToThread } from "./confined-thread.ts";
 import { Guard } from "./guard.ts";
-import type { NewDatabase } from "./new-databases.ts";
+import type { FoundDatabases } from "./new-databases.ts";
 import { adoptOrphans, reapOrphans } from "./orphans.ts";
 import type { Block } from "./policy.ts";
 import { supervise } from "./seccomp.ts";
@@ -46,7 +46,7 @@ export class Confinement {
     await this.#thread.terminate();
   }
 
-  newDatabases(): readonly NewDatabase[] {
+  newDatabases(): FoundDatabases {
     return this.#guard.newDatabases.list();
   }
 

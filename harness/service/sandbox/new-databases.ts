@@ -31,30 +31,37 @@ export class NewDatabases {
   }
 
   /** Call it when all processes have ended. */
-  list(): readonly NewDatabase[] {
-    return [...this.#opened].flatMap(([path, openedMs]) => {
+  list(): FoundDatabases {
+    const paths = [...this.#opened].flatMap(([path, openedMs]) => {
       const isOwn = Math.abs((birthOf(path) ?? 0) - openedMs) < BIRTH_MS;
-      return isOwn && isDatabaseFile(path) ? { path, isRemovable: !this.#mayHoldOldData } : [];
+      return isOwn && isDatabaseFile(path) ? path : [];
     });
+    return { paths, mayHoldOldData: this.#mayHoldOldData };
   }
 }
 
-export interface NewDatabase {
-  readonly path: string;
-  readonly isRemovable: boolean;
+export interface FoundDatabases {
+  readonly paths: readonly string[];
+  readonly mayHoldOldData: boolean;
 }
 
-/** Names a new database, and removes it at the exit. Until then, other environments of the run may use it. */
-export function removeAtEnd({ path, isRemovable }: NewDatabase): void {
-  const fate = isRemovable ? "It is removed now" : "It stays, because the service has also removed an older file";
-  sayOnce(
-    `the service created the database ${path} outside the run's folders. ${fate}. To test it, let the service take its path from a variable, and set that in start.env to a name such as "\${scratch}/test.db"`,
-  );
-  const bornMs = birthOf(path);
-  atEnd(() => {
-    if (!isRemovable || birthOf(path) !== bornMs) return;
-    for (const suffix of ["", "-wal", "-shm", "-journal", ".wal"]) if (isNew(path + suffix)) rmSync(path + suffix);
-  });
+/** One environment may create a database, and another one may move the older data into it. */
+let mustKeepAll = false;
+
+/** Names the new databases, and removes them at the exit. Until then, other environments of the run may use them. */
+export function removeAtEnd({ paths, mayHoldOldData }: FoundDatabases): void {
+  mustKeepAll ||= mayHoldOldData;
+  const fate = mustKeepAll ? "It stays, because the service has also removed an older file" : "It is removed now";
+  for (const path of paths) {
+    sayOnce(
+      `the service created the database ${path} outside the run's folders. ${fate}. To test it, let the service take its path from a variable, and set that in start.env to a name such as "\${scratch}/test.db"`,
+    );
+    const bornMs = birthOf(path);
+    atEnd(() => {
+      if (mustKeepAll || birthOf(path) !== bornMs) return;
+      for (const suffix of ["", "-wal", "-shm", "-journal", ".wal"]) if (isNew(path + suffix)) rmSync(path + suffix);
+    });
+  }
 }
 
 function isNew(path: string): boolean {
