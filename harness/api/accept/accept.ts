@@ -81,10 +81,17 @@ async function textOf(drafts: Drafts, path: string): Promise<string | undefined>
 async function write(path: string, bytes: Buffer): Promise<Change | []> {
   const linesOf = (text = ""): readonly string[] => text.split(/[\r\n]+/).map((line) => line.replace(/,$/, ""));
   const [before, after] = [linesOf(await textOf(new Map(), path)), linesOf(decoded(bytes))];
-  const [removed, added] = [before.filter((one) => !after.includes(one)), after.filter((one) => !before.includes(one))];
+  const [removed, added] = [surplusOf(before, after), surplusOf(after, before)];
   if (added.length + removed.length === 0) return [];
   await writeFile(path, bytes).catch((error: unknown) => {
     throw new Failure("usage", `${path}: the file cannot be written (${messageOf(error)})`, { cause: error });
   });
   return { path: shownPath(path), removed, added };
+}
+
+/** Each of the `others` cancels only one line, because two settings may have equal lines. */
+function surplusOf(lines: readonly string[], others: readonly string[]): readonly string[] {
+  const rest = [...lines];
+  for (const line of others) if (rest.includes(line)) rest.splice(rest.indexOf(line), 1);
+  return rest;
 }
