@@ -177,5 +177,5 @@ function planOf({ route, flow: { steps, places }, second, initialState, edit }: 
 }
 
 function adviceFor({ run }: JourneyRoute): string {
-  return `If you intend that, add \`${answerLine(run.facts, "staleRead", BOUND_SETTINGS.staleRead.lenient)}\``;
+  return `If you intend that, add \`${answerLine(run.facts, "staleRead", BOUND_SETTINGS.staleRead.lenient)}\` to the target file`;
 }
