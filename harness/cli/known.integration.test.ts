@@ -43,7 +43,7 @@ test("after `known --save`, the same failure passes, and another one with the sa
     idemproof(["run", "target.yaml", "--quick", ...more], { directory, env: { COMPARES } });
 
   const first = await run("waiter");
-  expect(first.stdout, first.stderr).toMatch(/^to repair a failure later.* accept 1 known$/m);
+  expect(first.stdout, first.stderr).toMatch(/^to let a failure pass for now.* accept 1 known$/m);
   expect((await command("known", "--save")).stdout).toContain("POST /tips with its key with another amount");
   expect(await readFile(join(directory, "target.yaml"), "utf8")).toContain(`${TARGET}known: known.json`);
   const accepted = await command("check", "reports/latest");

@@ -26,7 +26,7 @@ test("a route that was safe fails when it runs again, also in an update and from
   const directory = await temporaryFiles({ ...PROJECT, "smoke.routes.yaml": "POST /payouts: refused" });
   const { code, stdout, stderr } = await idemproof(UPDATE, { directory });
   expect(code, stdout + stderr).toBe(1);
-  expect(stdout).toMatch(/DELETE +\/account +not tested: no journey reaches it/);
+  expect(stdout).toMatch(/DELETE +\/account +not tested: no test reaches it/);
   expect(stdout).toContain("(an estimate from its source)");
   expect(await readFile(join(directory, "smoke.routes.yaml"), "utf8")).toMatch(
     /^POST \/payouts: refused\n.*\nlogs: \[\]\n.*\nunreached:\n {2}from: source\n {2}DELETE \/account: untested\n$/s,

@@ -21,7 +21,7 @@ async function run(files: Record<string, string>, ...routes: string[]) {
 test("flows that trust their early step fail, also in a replay, and shorter-flow-failed spares the longer ones", async () => {
   const { violations, directory, stdout } = await run(flowsProject(false));
   expect(Object.fromEntries(violations.map(({ route }) => [route?.name, route?.problem]))).toEqual({
-    "POST /checkout": "two customers both book after PUT /cart, although there is room for only one",
+    "POST /checkout": "two customers both succeed after PUT /cart, although there is enough for only one",
     "POST /visits": "two customers get the same visits.slot after GET /slots",
     "POST /bills": "two customers get the same bills.number after GET /bills/next",
     "POST /bills/:id/issue": "two customers get the same bills.number after GET /bills/next",
@@ -42,7 +42,7 @@ test("a flow that only raises a question fails after the answer", async () => {
     "/enrol",
   );
   expect(violations.map(({ route }) => route?.problem)).toEqual([
-    "two customers both book after GET /courses/:id, although there is room for only one",
+    "two customers both succeed after GET /courses/:id, although there is enough for only one",
   ]);
 });
 

@@ -11,7 +11,7 @@ import { routesBeside } from "../model/target/untested.ts";
 import type { Report } from "./report.ts";
 import { type ReportedRoute, testedAmong } from "./reported-route.ts";
 
-const UNREACHED = "not tested: no journey reaches it";
+const UNREACHED = "not tested: no test reaches it";
 const PARTLY = "tested with only some of the operations or groups of this route";
 const LISTS = [
   "operations",
@@ -54,7 +54,7 @@ function unreachedRows(unreached: RouteList["unreached"], listed: readonly strin
     .map(({ route, isNew }) => ({
       route,
       result: isNew ? "inconclusive" : "skip",
-      reason: isNew ? "it is new, and no journey reaches it" : UNREACHED,
+      reason: isNew ? "it is new, and no test reaches it" : UNREACHED,
       isUnreached: true,
       operations: [],
     }));

@@ -24,7 +24,7 @@ export function knownNotice({ source, target }: TargetPart, { parts, report }: W
   );
   if (!isOwn || !isWhole || !reports.some(({ verdict }) => verdict === "fail")) return null;
   const command = acceptCommandOf(report, 1, "known");
-  return command ? `to repair a failure later, accept its number: ${command}` : null;
+  return command ? `to let a failure pass for now, accept its number: ${command}` : null;
 }
 
 /** Undefined unless a journey has a new failure. Other failures name their `replay` command. */

@@ -60,7 +60,7 @@ test("a failure has its harms, its code, the steps that touch the wrong data, it
          6  A2     select * from wallets where id = ?  → 1 row  wallets.js:10
          7  A2     update wallets set balance = ?, … where id = ? and active  → 1 row  wallets.js:11
       ✗  9  A1     update wallets set balance = ?, … where id = ? and active  → 1 row  wallets.js:11
-                     ^ the last write to wallets.balance
+                     ^ after this write, wallets.balance is wrong
         11  A1 ← 201 {}
         12  A2 ← 201 {}
 

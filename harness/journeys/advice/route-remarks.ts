@@ -37,10 +37,11 @@ function marksOf(failure: Case, { places, column, disturbance, isOfNewRows }: Fa
   if (redone) return [mark(redone.step, () => "the request has committed this transaction before its error too")];
   const [last, response] = [steps.at(-1), failure.victims.at(-1)];
   const success = failure.victims.find(({ outcome }) => outcome.kind === "responded" && outcome.status < 400);
-  if (kind === "missing-effect" || (kind === "wrong-final-state" && last === undefined))
-    return success
-      ? [mark(success, () => `a success, although the work in ${placeInWords(places[0] ?? "")} is not done`)]
-      : [];
+  if (kind === "missing-effect" || (kind === "wrong-final-state" && last === undefined)) {
+    const place = placeInWords(places[0] ?? "");
+    const harm = kind === "missing-effect" ? `the work in ${place} is not done` : `${place} is wrong at the end`;
+    return success ? [mark(success, () => `a success, although ${harm}`)] : [];
+  }
   if (kind !== "extra-effect" && kind !== "wrong-final-state")
     return response ? [mark(response, () => "the last response that the client gets")] : [];
   if (last === undefined) return [];
@@ -48,14 +49,12 @@ function marksOf(failure: Case, { places, column, disturbance, isOfNewRows }: Fa
   const first = steps.find((one) => one !== last && isSameStep(one, last) && isSameEffect(one));
   // In a race, a write that follows no other one has overwritten nothing.
   if (disturbance === "race" && kind !== "extra-effect" && there.every((one) => isSameActor(one, last))) return [];
-  if (first === undefined || kind !== "extra-effect")
-    return [
-      mark(last.step, () =>
-        plainPlaces(
-          `the last ${isCall(last) ? "call to" : isOfNewRows ? "insert into" : "write to"} ${places[0]}${ofColumn.length > 0 ? `.${column}` : ""}`,
-        ),
-      ),
-    ];
+  if (first === undefined || kind !== "extra-effect") {
+    const site = `${places[0]}${ofColumn.length > 0 ? `.${column}` : ""}`;
+    const ofData = isOfNewRows && kind === "extra-effect" ? `${site} has too many rows` : `${site} is wrong`;
+    const text = isCall(last) ? `the last call to ${site}` : `after this write, ${ofData}`;
+    return [mark(last.step, () => plainPlaces(text))];
+  }
   if (isCall(first) && isCall(last)) return repeatedCall(first.step, last.step);
   return [mark(last.step, (stepOf) => `written a second time: ${stepOf(first.step)} has the same values`)];
 }

@@ -1,6 +1,6 @@
 /** Finds the line in the service's source code to show for a failed trial. */
 import type { Source } from "../../core/source-line.ts";
-import { type Deed, isAt, isLasting, isStatement, isWrite, placeOf } from "../../report/trace/timeline.ts";
+import { type Deed, isAt, isCall, isLasting, isStatement, isWrite, placeOf } from "../../report/trace/timeline.ts";
 import { ignoredErrorIn } from "./ignored-error.ts";
 import type { Repair, Seen } from "./repairs/seen.ts";
 
@@ -13,7 +13,11 @@ export function routeSource(seen: Seen, repair: Repair | undefined): Source | un
   const isRefusedLate =
     route.disturbance === "repeat" && violation.harm === "twice" && trial.end.responses.at(-1)?.reading === "refusal";
   const isUnexplained = (route.disturbance === "race" || isRefusedLate) && repair === undefined && !violation.rule;
-  return (isUnexplained ? undefined : likelySource(seen, repair)) ?? seen.history.trace?.handler;
+  // Among several wrong calls, the line belongs to the one that the headline names.
+  const worst = route.places.slice(0, 1);
+  const places = seen.effects.some((one) => isCall(one) && isAt(one, worst)) ? worst : route.places;
+  const shown = { ...seen, route: { ...route, places } };
+  return (isUnexplained ? undefined : likelySource(shown, repair)) ?? seen.history.trace?.handler;
 }
 
 /**

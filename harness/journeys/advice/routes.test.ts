@@ -46,7 +46,7 @@ test("a pass shows its first three server errors, and --verbose has the other no
   );
   const brief = briefReport(report, PLAIN);
   expect(brief).toMatch(/\n\n(note: .*\n){3}… 11 more notes: see --verbose\n\n/);
-  expect(terminalReport(report, PLAIN).match(/^note: .*gets 500/gm)).toHaveLength(14);
+  expect(terminalReport(report, PLAIN).match(/^note: .*is a 500/gm)).toHaveLength(14);
   expect(report.watched?.omitted.join()).not.toContain("500");
 });
 
@@ -205,12 +205,12 @@ test("many routes that no journey reaches are one line in the short views", () =
     reportOfRoutes([{ ...PAY, unreached: Array.from({ length }, (_, index) => `POST /r${index}`) }]);
   const report = reportWith(30);
   for (const view of [briefReport(report, PLAIN), markdownReport(report)]) {
-    expect(view).toContain("no journey reaches 30 routes: POST /r0");
+    expect(view).toContain("no test reaches 30 routes: POST /r0");
     expect(view).not.toContain("/r29");
   }
   for (const view of [terminalReport(report, PLAIN), htmlReport(report, [])]) expect(view).toContain("/r29");
-  expect(htmlReport(report, [])).toMatch(/<details><summary>no journey reaches 30 routes.*\/r29<\/p><\/details>/);
-  expect(briefReport(reportWith(5), PLAIN).match(/no journey reaches it/g)).toHaveLength(5);
+  expect(htmlReport(report, [])).toMatch(/<details><summary>no test reaches 30 routes.*\/r29<\/p><\/details>/);
+  expect(briefReport(reportWith(5), PLAIN).match(/no test reaches it/g)).toHaveLength(5);
 });
 
 test("a server error in a race is the first note", () => {
@@ -220,7 +220,7 @@ test("a server error in a race is the first note", () => {
     notes: ["of the run"],
   };
   for (const view of [briefReport(report, PLAIN), terminalReport(report, PLAIN), markdownReport(report)])
-    expect(/note: .*/.exec(view)?.[0]).toContain("gets 500");
+    expect(/note: .*/.exec(view)?.[0]).toContain("the second response is a 500");
 });
 
 test("a trial that was not reached has its reason listed, and --verbose lists all", () => {

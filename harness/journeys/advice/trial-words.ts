@@ -19,7 +19,7 @@ const OF_FORMS: Readonly<Record<FaultForm, (point: string) => string>> = {
   disconnect: (point) => `the client disconnects during its ${point}, and retries at once`,
 };
 
-export function triggerInWords({ group, trial, keyUse }: Outcome): string {
+export function triggerInWords({ group, trial, keyUse, assessment }: Outcome): string {
   const { route, evidence } = group.facts;
   if (keyUse?.by === "user") return `another user sends the same key to ${route}`;
   const [step, ...others] = trial.plan?.steps ?? [];
@@ -34,8 +34,13 @@ export function triggerInWords({ group, trial, keyUse }: Outcome): string {
     const [moment, point] = [step.isAfter ? "right after" : "before", pointInWords(step.at)];
     const [other, subject] = second === first ? ["its duplicate", "a duplicate"] : [second, second];
     const standard = ` with ${other} ${moment} the ${point}`;
-    return plainRequests(trial.words.replace(standard, () => ` pauses ${moment} its ${point} while ${subject} runs`));
+    // A read of another table only marks the moment. Its name would lead the reader away from the defect.
+    const places = assessment.differences.map(({ difference }) => difference.change.place);
+    const isAside = step.at.kind === "read" && places.length > 0 && !places.includes(step.at.place);
+    const when = isAside ? "midway" : `${moment} its ${point}`;
+    return plainRequests(trial.words.replace(standard, () => ` pauses ${when} while ${subject} runs`));
   }
+  if (trial.plan?.flow?.edit) return `${plainRequests(trial.words)}. Idemproof changed that data before both flows`;
   return plainRequests(trial.words);
 }
 

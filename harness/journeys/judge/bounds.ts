@@ -33,7 +33,9 @@ export function breachIn({ end }: RouteTrial): Anomaly | null {
 
 function findingOfFlows(flows: FlowEnd): Anomaly | null {
   const actual = breachOfFlows(flows);
-  const expected = "the end of both flows in turn, or a refusal";
+  const { interleaved, inTurn } = flows.booked;
+  const right = interleaved > inTurn ? `${inTurn} of the 2 customers served` : "different values";
+  const expected = `${right}, as when one customer finishes before the other starts`;
   return actual === undefined ? null : { kind: "extra-effect", told: "success", work: "surplus", actual, expected };
 }
 

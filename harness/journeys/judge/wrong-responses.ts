@@ -1,6 +1,7 @@
 /** Finds responses in a trial that no fault-free baseline would give. */
 
 import { batchOf } from "../../model/run/batch.ts";
+import { ORDINALS } from "../../model/run/handler-words.ts";
 import { RETRY_AT_LIMIT } from "../../model/run/trial-identity.ts";
 import type { Anomaly } from "./anomaly.ts";
 import { misledClientIn } from "./client/views.ts";
@@ -134,11 +135,13 @@ function serverError({ trial }: Comparison): Anomaly | null {
   const error = trial.end.responses.find(({ status }) => status >= 500 || status === 0);
   const mayCauseError = trial.fault || trial.end.hasLateFault || trial.kind === "order" || trial.kind === "early";
   if (mayCauseError || error === undefined) return null;
+  const nth = ORDINALS[trial.end.responses.indexOf(error)];
+  const what = `${nth ? `the ${nth}` : "a later"} response is a ${error.status}`;
   return {
     kind: "server-error",
     told: "success-and-refusal",
     work: "equal",
-    actual: `a request gets ${error.status || "no response"} without a fault`,
+    actual: `${error.status ? what : "a request gets no response"}, although no fault was injected`,
     expected: "a success or a refusal",
   };
 }

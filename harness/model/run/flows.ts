@@ -59,7 +59,7 @@ export interface FlowEnd {
 export function breachOfFlows({ booked, doubled, refusedLaterBy, early }: FlowEnd): string | undefined {
   if (refusedLaterBy !== undefined) return undefined;
   if (booked.interleaved > booked.inTurn)
-    return `two customers both book after ${early}, although there is room for only one`;
+    return `two customers both succeed after ${early}, although there is enough for only one`;
   if (doubled.length > 0) return `two customers get the same ${doubled.join(" and ")} after ${early}`;
   return undefined;
 }

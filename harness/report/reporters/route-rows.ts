@@ -124,7 +124,7 @@ export function foldedRoutes(report: Report): ShownRoutes {
   if (names.length <= UNREACHED_ROWS_MAX) return { rows };
   return {
     rows: rows.filter(({ route }) => !names.includes(route)),
-    folded: `no journey reaches ${names.length} routes: ${fewNames(names, UNREACHED_NAMES_MAX)}`,
+    folded: `no test reaches ${names.length} routes: ${fewNames(names, UNREACHED_NAMES_MAX)}`,
   };
 }
 

@@ -206,3 +206,28 @@ test("the brief form joins footnotes of ticks that differ only in their names", 
   );
   expect(terminalReport({ ...passed, routes }, PLAIN)).toContain("3 no value was found for sku.");
 });
+
+test("long names give a heading that is read from left to right, with `at` above `once`", () => {
+  const routes = [routeWith("POST /orders/:id/pay-from-the-wallet")];
+  const lines = briefReport({ ...passed, routes }, { ...PLAIN, width: 100 }).split("\n");
+  const at = lines.findIndex((line) => /route +retry once payload user races errors crash lease expiry$/.test(line));
+  expect(lines[at - 1]).toBe(`${" ".repeat(lines[at]?.indexOf("once") ?? 0)}at`);
+});
+
+test("no row's mark contradicts its cells", () => {
+  const route = routeWith("POST /a");
+  const trials = [{ name: "a repeat", result: "right" as const }];
+  const cells = route.cells?.map((one, at): ScoreCell => ({ ...one, state: "limit", trials: at ? [] : trials }));
+  const textOf = (one: ReportedRoute) => briefReport({ ...passed, routes: [one] }, PLAIN);
+  expect(textOf({ ...route, cells })).toMatch(/✓ POST .a +1 trial passed, but no column had all its trials/);
+  expect(textOf({ ...route, repeat: "runs-again" })).toMatch(/– POST .a +✓.*– not or partly tested/s);
+  expect(textOf(route)).toMatch(/✓ POST .a +✓.*– not tested/s);
+});
+
+test("a reason that only points to a question is left out if the list has a question", () => {
+  const routes = [routeWith("POST /a", { state: "undecided", reason: "a question is open" })];
+  const report: Report = { ...passed, verdict: "inconclusive", routes };
+  const weakEvidence = [{ name: "views", harms: ["twice" as const], message: "A log?", choices: [] }];
+  expect(briefReport(report, PLAIN)).toContain("user: a question is open");
+  expect(briefReport({ ...report, weakEvidence }, PLAIN)).not.toContain("user: a question is open");
+});

@@ -131,7 +131,7 @@ test("install runs outside the sandbox, and the output says so", async () => {
 test("a file without the line runs as before, and its run proposes the line", async () => {
   const { done, stderr } = await migrated(() => ({}));
   expect(done).toEqual(ALL);
-  expect(stderr).toContain("Add `sandbox: true` to start");
+  expect(stderr).toContain("set `start.sandbox: true` in the target file");
 });
 
 test("without a sandbox, a run names what is at risk and starts nothing", { tags: "linux" }, async () => {

@@ -88,7 +88,7 @@ export function readBesideWrite({ statements, wrong }: Seen): Repair | undefined
       id: "read-in-one-transaction",
       about: read.step,
       title: "read in the transaction that has written",
-      text: "Pass the transaction of the request to this code, or run it after the commit. Lock the row that it computes, before it reads.",
+      text: "The read on another connection misses a write of its own request. Run it in the transaction of that write, or after the commit. If its result goes into a row, lock that row before the read.",
       facts: [`${quoted(read)} runs on another connection, and cannot see ${quoted(write)} of its own request.`],
       notes: [note(read.step, (stepOf) => `on another connection, so it cannot see ${stepOf(write.step)}`)],
     };

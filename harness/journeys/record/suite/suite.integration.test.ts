@@ -140,7 +140,7 @@ test("its repaired twin passes, once the snapshot lists the routes that do not r
       reason: "not tested: the service responded with 403 ({}), and its test got 200",
     },
     "POST /mails": { result: "skip", reason: expect.stringContaining("the mock refused") },
-    "DELETE /credits": { result: "skip", reason: "not tested: no journey reaches it" },
+    "DELETE /credits": { result: "skip", reason: "not tested: no test reaches it" },
   });
   const files = await readdir(directory, { recursive: true, withFileTypes: true });
   const written = files.filter((one) => one.isFile() && !one.parentPath.endsWith("tests"));

@@ -18,7 +18,7 @@ const STILL_BLOCKED = implied(
   "the other request waits for a lock from an earlier pause until the commit",
 );
 
-const SHARED_JOB = implied("shared-job", "another route tests the same job with data of the same shape");
+const SHARED_JOB = implied("shared-job", "its background job is already tested with another route that starts it");
 
 export async function handlerOf({ setting }: RouteRun, member: string, start: Start = {}): Promise<Handler> {
   return { member, points: (await setting.baselines.of([member], start)).points };

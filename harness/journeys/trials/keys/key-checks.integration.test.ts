@@ -117,7 +117,7 @@ test("without a contract, a run says what the service does and what it could not
   expect(report).toMatchObject({ verdict: "pass", invariants: [{ id: "ends-as-clean-sequence" }] });
   expect(stdout).toMatch(/a duplicate in flight +423 +POST \/in-flight\n +no key +400 /);
   expect(stdout).toMatch(/another user +not checked: the test has one user/);
-  expect(stdout).toContain("--only left out all trials but repeats, held duplicates, other users");
+  expect(stdout).toContain("--only limited the run to these kinds of trials: repeats, held duplicates, other users");
   expect(stderr).toContain("`size` has no effect");
 });
 

@@ -15,7 +15,7 @@ export function isPhaseChosen({ scenarios }: ListedPhase, choice: ScenarioChoice
 export function whyUnchosen({ situation }: ListedPhase, choice: ScenarioChoice | undefined): string {
   const option = choice?.only ? "--only" : "--except";
   const hasSome = PHASES.some((one) => one.situation === situation && one.scenarios && isPhaseChosen(one, choice));
-  return hasSome ? `${option} selects a part of this column` : `${option} leaves trials out`;
+  return hasSome ? `${option} leaves out some trials of this column` : `${option} leaves trials out`;
 }
 
 /** Describes the phases that `--only` or `--except` excludes, in one sentence. Empty if none is excluded. */
@@ -26,7 +26,7 @@ export function unchosenInWords(choice: ScenarioChoice | undefined): readonly st
   if (left.length === 0) return [];
   return [
     choice?.only
-      ? `--only left out all trials but ${titles([{ title: "repeats" }, ...chosen])}`
+      ? `--only limited the run to these kinds of trials: ${titles([{ title: "repeats" }, ...chosen])}`
       : `--except left out ${titles(left)}`,
   ];
 }

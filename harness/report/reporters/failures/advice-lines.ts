@@ -115,9 +115,9 @@ export function adviceLines({ advice, repair }: ReportedViolation): readonly Lin
   ];
 }
 
-/** The repair as one paragraph, without its evidence. One with several steps gets only its title. */
+/** The repair as one paragraph, without its evidence. One with several steps gets only the first. */
 export function shortAdviceLines(violation: ReportedViolation): readonly Line[] {
   if (violation.advice === undefined) return adviceLines(violation);
   const { title, text, steps } = violation.advice;
-  return [["repair", `${capitalized(title)}. ${steps ? `The ${steps.length} steps are in report.html.` : text}`]];
+  return [["repair", `${capitalized(title)}. ${steps ? `${steps[0]} The rest is in report.html.` : text}`]];
 }

@@ -1,5 +1,8 @@
 /** What the brief report says between its scorecard and its findings. The page and `--verbose` have all of it. */
 
+import { SITUATIONS } from "../../../model/run/scorecard.ts";
+import { cellsOfViolation } from "../../failure-cells.ts";
+import { type NumberedFinding, numberedFindings } from "../../numbered.ts";
 import { isJourneyRun } from "../../parts/report-parts.ts";
 import type { Report } from "../../report.ts";
 import { counted } from "../counted.ts";
@@ -15,7 +18,7 @@ import { notesOfRoutes } from "../route-rows.ts";
 import { isSaidIn, type Scorecard, scorecardOf } from "../scorecard.ts";
 import { summaryRows } from "../summary-rows.ts";
 import { isResponsesOnly, selectedNoRoute, watchedText } from "../watched-text.ts";
-import { reasonsOfCells } from "./brief-scorecard.ts";
+import { ASKS, reasonsOfCells } from "./brief-scorecard.ts";
 import type { Lines } from "./shared-room.ts";
 import type { TerminalOptions } from "./terminal.ts";
 import type { Colors } from "./terminal-style.ts";
@@ -33,7 +36,9 @@ export function briefNotes(
   options: TerminalOptions,
   colors: Colors,
 ): readonly Lines[] {
-  const { undecided, untested, ofTicks } = reasonsOfCells(card);
+  const findings = numberedFindings(report);
+  const hasQuestions = findings.some((one) => "question" in one);
+  const { undecided, untested, ofTicks } = reasonsOfCells(card, hasQuestions);
   const linesOf = (texts: Lines, indent = ""): Lines => texts.flatMap((one) => paragraph(one, options.width, indent));
   const list = (heading: string, texts: Lines): Lines =>
     texts.length === 0 ? [] : [colors.bold(heading), ...linesOf(texts, "  ")];
@@ -42,12 +47,19 @@ export function briefNotes(
     return [...linesOf([`warning: ${first}`]).map(colors.yellow), ...linesOf(details, "  ")];
   });
   const warnings = remarksOfKind(report, "warning").map(remarkText);
-  const notes = [...notesOfRoutes(report).serverErrors, ...report.notes].map((one) => `note: ${one}`);
-  const open = [...undecided, ...few(openLines(report, result, options), SHOWN_MAX.reasons, "reason")];
+  const serverErrors = notesOfRoutes(report).serverErrors.map((one) => `${one}. No wrong data was found`);
+  const notes = few(
+    [...serverErrors, ...report.notes].map((one) => `note: ${one}`),
+    SHOWN_MAX.notes,
+    "note",
+  );
+  const crosses = findings.flatMap((one) => crossLines(report, one)).slice(0, SHOWN_MAX.notes);
+  const obstacles = openLines(report, result, options).filter((one) => !(hasQuestions && ASKS.test(one)));
+  const open = [...undecided, ...few(obstacles, SHOWN_MAX.reasons, "reason")];
   const gaps = [...untested, ...few([...gapLines(report, options), ...ofTicks], SHOWN_MAX.reasons, "reason")];
   return [
     [...crashes, ...linesOf(few(warnings, SHOWN_MAX.warnings, "warning")).map(colors.yellow)],
-    linesOf([...watchedLines(report), ...few(notes, SHOWN_MAX.notes, "note")]),
+    linesOf([...watchedLines(report), ...crosses, ...notes]),
     list("Undecided", open),
     list("Not tested", [...(result === "fail" ? [] : gaps), ...blindLines(report, result)]),
   ];
@@ -56,6 +68,19 @@ export function briefNotes(
 export function few(texts: Lines, most: number, noun: string): Lines {
   if (texts.length <= most + 1) return texts;
   return [...texts.slice(0, most), `… ${counted(texts.length - most, `more ${noun}`)}: see --verbose`];
+}
+
+/** Explains the crosses that have no failure of their own. */
+function crossLines(report: Report, finding: NumberedFinding): Lines {
+  if (!("failure" in finding)) return [];
+  const { lead } = finding.failure;
+  const titles = cellsOfViolation(report, lead)
+    .slice(1)
+    .map((id) => SITUATIONS[id].title);
+  if (titles.length === 0) return [];
+  return [
+    `note: failure ${finding.number} probably also causes the cross of ${lead.operation} under "${titles.join('", "')}"`,
+  ];
 }
 
 function remarksOfKind(report: Report, kind: Remark["kind"]): readonly Remark[] {

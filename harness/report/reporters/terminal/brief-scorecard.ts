@@ -34,6 +34,7 @@ export function bareScorecard(card: Scorecard, hasFindings: boolean): Scorecard 
   const occurs = (_: unknown, at: number): boolean =>
     card.rows.some(({ cells }) => (cells[at]?.mark ?? "impossible") !== "impossible");
   const rows = card.rows
+    .map(withPassInWords)
     .filter(({ route }) => !hasFindings || route !== WHOLE_RUN)
     .map((row) => ({
       ...row,
@@ -43,7 +44,18 @@ export function bareScorecard(card: Scorecard, hasFindings: boolean): Scorecard 
     }));
   const marks = rows.flatMap((row) => [row, ...row.cells]).map(({ mark }) => mark);
   const legend = card.legend.filter((one) => marks.includes(one));
-  return { ...card, columns: card.columns.filter(occurs), rows, footnotes: [], legend };
+  const isPartly = rows.some(({ mark, cells }) => mark === "skip" && cells.some((one) => one.mark === "pass"));
+  const meanings = isPartly ? { ...card.meanings, skip: "not or partly tested" } : card.meanings;
+  return { ...card, columns: card.columns.filter(occurs), rows, footnotes: [], legend, meanings };
+}
+
+/** A tick before a row of dashes would look like a mistake. */
+function withPassInWords(row: ScoreRow): ScoreRow {
+  const hasOnlyDashes = row.cells.every(({ mark }) => mark === "skip" || mark === "impossible");
+  const trials = row.cells.flatMap((one) => one.trials);
+  const hasPassed = row.mark === "pass" && trials.length > 0 && trials.every(({ result }) => result === "right");
+  if (!hasOnlyDashes || !hasPassed) return row;
+  return { ...row, cells: [], text: `${counted(trials.length, "trial")} passed, but no column had all its trials` };
 }
 
 interface Place {
@@ -58,11 +70,17 @@ const ADVICE = / → |\. [A-Z]/;
 /** The heading of its list says this already. */
 const HEADING = /^(not tested: |the route is undecided, because )/;
 
-/** One line for each reason, those with advice first. `ofTicks` is what ticks leave out, if the user can change it. */
-export function reasonsOfCells({
-  rows,
-  footnotes,
-}: Scorecard): Record<"undecided" | "untested" | "ofTicks", readonly string[]> {
+/** Such a reason only points to a question. */
+export const ASKS = /\ba question (about .* )?is open$|\banswer the question( about .*)?$/;
+
+/**
+ * One line for each reason, those with advice first. `ofTicks` is what ticks leave out, if the user can change it.
+ * `hasQuestions`: the list of findings has the questions, so no reason needs to repeat them.
+ */
+export function reasonsOfCells(
+  { rows, footnotes }: Scorecard,
+  hasQuestions: boolean,
+): Record<"undecided" | "untested" | "ofTicks", readonly string[]> {
   const places = rows.flatMap((row): Place[] => [
     row,
     ...row.cells.map((cell) => ({ ...cell, route: row.route, column: cell.title })),
@@ -70,6 +88,7 @@ export function reasonsOfCells({
   const reasons = [...grouped(places, ({ footnote }) => footnote)].flatMap(([number, same]) => {
     const text = footnotes[(number ?? 0) - 1];
     if (text === undefined) return [];
+    if (hasQuestions && ASKS.test(text) && same.every(({ mark }) => mark === "inconclusive")) return [];
     const line = [placesText(same, rows), text.replace(HEADING, "")].filter(Boolean).join(": ");
     return { line, isAdvice: ADVICE.test(text), marks: same.map(({ mark }) => mark) };
   });

@@ -17,7 +17,7 @@ const RESULT_CHARACTERS_MAX = 40;
 const NARROW_CHARACTERS = 4;
 
 interface Layout {
-  /** One line, or two in which the headings alternate. */
+  /** One line or two. */
   readonly headings: readonly string[];
   /** Each column has `width` characters, and its mark follows `indent` spaces. */
   readonly columns: readonly { readonly indent: number; readonly width: number }[];
@@ -32,15 +32,14 @@ export function gridLines(card: Scorecard, colors: Colors, width = Infinity): re
   const roomIn = ({ headings }: Layout): number =>
     Math.min(NAME_CHARACTERS_MAX, width - MARGIN - GAP - Math.max(...headings.map((one) => one.trimEnd().length)));
   const longest = Math.min(NAME_CHARACTERS_MAX, Math.max(...lengths));
-  // With a narrow gap, `at once` would look like two headings.
-  const joined = titles.map((one) => one.replaceAll(" ", "-"));
-  const layout =
-    [inOneLine(titles, 2), inOneLine(joined, 1)].find((one) => longest <= roomIn(one)) ?? staggered(titles);
+  const [wide, tight] = [inOneLine(titles, GAP), stacked(titles)];
+  const layout = longest <= roomIn(wide) ? wide : roomIn(tight) >= "route".length ? tight : staggered(titles);
   const names = Math.max("route".length, ...lengths.filter((one) => one <= roomIn(layout))) + GAP;
   const repeat = rows.some((row) => row.repeat) ? "a repeat" : "";
   return [
     ...layout.headings.map((text, index) => {
-      const line = index === 0 ? `${"route".padEnd(names)}${text}${repeat}` : " ".repeat(names) + text;
+      const line =
+        index === layout.headings.length - 1 ? `${"route".padEnd(names)}${text}${repeat}` : " ".repeat(names) + text;
       return colors.dim(" ".repeat(MARGIN) + line.trimEnd());
     }),
     ...rows.flatMap((row) => {
@@ -66,6 +65,21 @@ function inOneLine(titles: readonly string[], gap: number): Layout {
   };
 }
 
+/** With a narrow gap, `at once` would look like two headings. So its first word stands above the second. */
+function stacked(titles: readonly string[]): Layout {
+  const words = titles.map((one) => one.split(" "));
+  const lasts = words.map((one) => one.at(-1) ?? "");
+  const { headings, columns } = inOneLine(lasts, 1);
+  const above = words.map((one, at) =>
+    one
+      .slice(0, -1)
+      .join(" ")
+      .padEnd(columns[at]?.width ?? 0),
+  );
+  return { headings: [above.join(""), ...headings].filter((one) => one.trim()), columns };
+}
+
+/** The headings alternate between two lines. That is hard to read, so only a very narrow terminal gets it. */
 function staggered(titles: readonly string[]): Layout {
   const lineOf = (turn: number): string =>
     " ".repeat(turn * NARROW_CHARACTERS) +

@@ -25,10 +25,7 @@ interface RecordedFacts {
   conflict(one: JourneyRequest, other: JourneyRequest): boolean;
 }
 
-const AS_RECORDED = implied(
-  "pair-as-recorded",
-  "both steps do what they did in the test, and those requests are a pair of their own",
-);
+const AS_RECORDED = implied("pair-as-recorded", "the races between the test's own requests already cover this case");
 
 export const tryRacesInStates: Phase = async (route, extent, routes) => {
   const all = await explore(route, routes);
