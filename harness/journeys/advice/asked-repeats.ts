@@ -36,7 +36,8 @@ function withOtherEffects(shown: Warning, all: readonly Warning[]): Warning {
   const { message, repeat } = shown;
   const others = new Set(all.flatMap((one) => (one.repeat?.effect === repeat?.effect ? [] : one.repeat?.effect)));
   const more = [...others].map((effect) => `; for another request, ${effect}`).join("");
-  return repeat ? { ...shown, message: message + more, repeat: { ...repeat, effect: repeat.effect + more } } : shown;
+  const added = [...others].map((effect) => ` For another request, ${effect}.`).join("");
+  return repeat ? { ...shown, message: message + added, repeat: { ...repeat, effect: repeat.effect + more } } : shown;
 }
 
 function askedRepeats(group: RouteGroup, history: History): readonly Warning[] {

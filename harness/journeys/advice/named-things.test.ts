@@ -49,7 +49,7 @@ test.each([
   [{ once: [journal("22670")], actual: [journal("22221"), journal("22222")] }, "row in journal"],
 ])("a question names the second effect, and quotes no id or code as its amount: %#", ({ once, actual }, thing) => {
   expect(routeQuestions(group({ A201: once, "A201 A201": actual }))).toMatchObject([
-    { message: `a repeat of A runs again: there is one more ${thing}` },
+    { message: `a repeat of A runs again: there is one more ${thing}. Is that a bug?` },
   ]);
 });
 

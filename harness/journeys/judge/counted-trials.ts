@@ -60,8 +60,11 @@ export function choicesAt(group: RouteGroup, difference: StateDifference, isAfte
   if (difference.change.kind !== "call" || !dependency)
     return choicesFor([site], group.rules, difference.side === "missing");
   const choices = [
-    { when: "if it is an effect", line: lineFor("count", group.rules, difference.change.place) },
-    { when: "if this call is no effect", line: `dependencies.${dependency}.safe: [${JSON.stringify(route)}]` },
+    { when: "if it matters, to fail the run", line: lineFor("count", group.rules, difference.change.place) },
+    {
+      when: "if the call changes nothing, to ignore it",
+      line: `dependencies.${dependency}.safe: [${JSON.stringify(route)}]`,
+    },
   ];
   // Do not offer to mark the route as `allowed`, because that would permit far more than this one call.
   if (doubtAboutCall(group, difference)) return choices;

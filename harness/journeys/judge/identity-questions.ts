@@ -30,11 +30,11 @@ function aboutIgnoredFields(groups: readonly RouteGroup[]): readonly Question[] 
     return {
       name: `a different request to ${route}`,
       harms: ["lost"],
-      message: `${route} ignores a second request without a key that has another ${fields}, and reports a success`,
+      message: `a second request to ${route} had another ${fields} and no idempotency key. It got a success, but did nothing. Is that a bug?`,
       choices: [
-        { when: "if it must run or be refused", line: answerLine(facts, "routes", "once") },
+        { when: "if that is a bug, to fail the run", line: answerLine(facts, "routes", "once") },
         {
-          when: "if it is the same operation",
+          when: "if it only repeats the first request",
           line: answerLine(facts, "routes", `once per ${parts.join(", ") || "user"}`),
         },
       ],

@@ -22,17 +22,17 @@ function questionsOf({ facts: { route, journey, keyLife = {} } }: RouteGroup): r
     questions.push({
       name: "the retention of keys",
       harms: ["twice"],
-      message: `${route} forgets its key within ${spanText(forgotten.withinMs)}, and a repeat then runs again`,
+      message: `${route} forgets its key within ${spanText(forgotten.withinMs)}, and a repeat then runs again. How late may a client retry?`,
       choices: [
-        choice("if a client may retry later, such as for a day", `retentionMs: ${DAY_MS}`),
-        choice("if no client retries that late", `retentionMs: ${forgotten.keptMs}`),
+        choice("if later than that, to fail the run (a day is an example)", `retentionMs: ${DAY_MS}`),
+        choice("if never that late", `retentionMs: ${forgotten.keptMs}`),
       ],
     });
   if (retriedDecline !== undefined)
     questions.push({
       name: "a retry after a decline",
       harms: ["twice"],
-      message: `${route} reports a decline, and its retry then calls ${retriedDecline} with a new provider key`,
+      message: `${route} reports a decline, and its retry then calls ${retriedDecline} with a new provider key. May a retry charge?`,
       choices: [
         choice("if a retry must get the decline again", "afterDecline: stored"),
         choice("if a retry may charge", "afterDecline: released"),
@@ -42,9 +42,9 @@ function questionsOf({ facts: { route, journey, keyLife = {} } }: RouteGroup): r
     questions.push({
       name: "a retry after a failed job",
       harms: ["lost"],
-      message: `the job of ${route} gives up on ${deadJob}. A retry then gets a success, and the work is never done`,
+      message: `the job of ${route} gives up on ${deadJob}. A retry then gets a success, and the work is never done. Is that a bug?`,
       choices: [
-        choice("if a retry must do the work", "afterFailedJob: released"),
+        choice("if that is a bug, to fail the run", "afterFailedJob: released"),
         choice("if clients read the job's status, and send a new key", "afterFailedJob: stored"),
       ],
     });

@@ -3,6 +3,7 @@ import type { Question } from "../../model/run/footprint.ts";
 import { routeAt } from "../../model/run/outbound.ts";
 import type { RouteGroup, RouteTrial } from "../../model/run/route-group.ts";
 import type { Assessment } from "./assessment.ts";
+import { duringTrial } from "./question-words.ts";
 
 interface ProviderDoubt {
   readonly state: "undecided" | "limit";
@@ -30,18 +31,19 @@ export function providerQuestions({ trials }: RouteGroup): readonly Question[] {
   return all.filter((one, at) => all.findIndex(({ name }) => name === one.name) === at);
 }
 
-function ofResponse({ words, end: { unknownCall } }: RouteTrial): readonly Question[] {
+function ofResponse(trial: RouteTrial): readonly Question[] {
+  const { unknownCall } = trial.end;
   if (unknownCall === undefined) return [];
   const { site, line, parameter } = unknownCall;
   const message = parameter
-    ? `after ${words}, the mock of ${site} hid an object because of ${parameter}. Does the provider select objects by that?`
-    : `after ${words}, the service calls ${site}. What does the provider respond?`;
+    ? `${duringTrial(trial)}, the mock of ${site} hid an object because of ${parameter}. Does the provider select objects by that?`
+    : `${duringTrial(trial)}, the service calls ${site}. What does the provider respond?`;
   const choices = parameter
     ? [
         { when: "if not, as for a page or a time", line },
         { when: "if it does", line: line.replace(/\[.*\]/, "[]") },
       ]
-    : [{ when: "if it responds like this (or else correct the body)", line }];
+    : [{ when: "to add an example response, whose body you then correct", line }];
   return [{ name: unknownCall.site, isAboutProvider: true, harms: ["twice", "lost"], message, choices }];
 }
 
@@ -54,7 +56,7 @@ function ofKeys(trial: RouteTrial): readonly Question[] {
       name: `the keys of ${dependency}`,
       isAboutProvider: true,
       harms: ["twice"],
-      message: `after ${trial.words}, the service repeats ${site} with the same ${field?.slice(1) ?? "Idempotency-Key"}. Does the provider honour it?`,
+      message: `${duringTrial(trial)}, the service repeats ${site} with the same ${field?.slice(1) ?? "Idempotency-Key"}. Does the provider honour it?`,
       choices: [
         { when: "if it does", line: `dependencies.${dependency}.key: { ${place} }` },
         { when: "if it executes each call", line: `dependencies.${dependency}.ignoresKeys: true` },

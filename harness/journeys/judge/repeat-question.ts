@@ -25,13 +25,13 @@ export function routeQuestions(group: RouteGroup): readonly Question[] {
   const [{ facts }, again] = [group, questionedRepeat(group)];
   if (again === undefined || isAccepted(group)) return [];
   const choices = [
-    { when: "if a retry must not do that", line: routeLineOf(group, "once") },
+    { when: "if a retry must not do that, to fail the run", line: routeLineOf(group, "once") },
     { when: "if each request is a new one", line: routeLineOf(group, "allowed") },
   ];
   const code = facts.source ? ` (${sourceText(facts.source)})` : "";
   const repeat = facts.hasFormToken ? "a double click on" : "a repeat of";
   const key = facts.unusedKey ? ` with the same ${facts.unusedKey}` : "";
-  const message = `${repeat} ${facts.route}${key} runs again: ${repeatedEffect(group, again)}${code}`;
+  const message = `${repeat} ${facts.route}${key} runs again: ${repeatedEffect(group, again)}${code}. Is that a bug?`;
   const column = again.side === "other" && siteOfDifference(again);
   return [{ name: facts.route, ...(column && { column }), harms: ["twice"], message, choices }];
 }
@@ -60,7 +60,7 @@ export function callQuestions(group: RouteGroup): readonly Question[] {
   return (isUnanswered(group) && !isAccepted(group) ? writesOfRepeat(group) : []).flatMap((one): Question | [] => {
     const doubt = doubtAboutCall(group, one);
     if (doubt === undefined || isListedIn(group.rules.ignore, one)) return [];
-    const message = `after a repeat of ${group.facts.route}, ${differenceInWords(one)}: ${doubt}`;
+    const message = `after a repeat of ${group.facts.route}, ${differenceInWords(one)}: ${doubt}. Does that call matter?`;
     return { name: one.change.place, harms: ["twice"], message, choices: choicesAt(group, one) };
   });
 }

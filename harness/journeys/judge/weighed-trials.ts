@@ -5,17 +5,17 @@ import { onceFor } from "../../core/once-for.ts";
 import { harmsOf, type Told, WEIGHTS } from "../../model/judging/harm.ts";
 import type { Question } from "../../model/run/footprint.ts";
 import { routeAt } from "../../model/run/outbound.ts";
-import { plainPlaces } from "../../model/run/plain-places.ts";
 import type { RouteGroup, RouteTrial } from "../../model/run/route-group.ts";
 import { siteOfDifference } from "../../model/run/state-changes.ts";
 import { lineFor } from "../../model/run/writes.ts";
 import type { Harm } from "../../model/target/harm.ts";
 import type { Assessment, WeighedDifference } from "./assessment.ts";
 import { mayUndoPayment } from "./client/refused-work.ts";
-import { amountsOf, choicesAt, countedTrials, routeLineOf, wordsOf } from "./counted-trials.ts";
+import { amountsOf, choicesAt, countedTrials, routeLineOf } from "./counted-trials.ts";
 import { isSurplus } from "./differences.ts";
 import { fallbackChoices } from "./fallbacks.ts";
 import { OF_WHOLE_ROUTE } from "./policy.ts";
+import { duringBaseline, duringTrial } from "./question-words.ts";
 import { skippedNumberIn } from "./roles/skipped-number.ts";
 import { mayBeEndedTry, strandedStatusAt } from "./roles/stranded-status.ts";
 
@@ -40,7 +40,7 @@ interface WrongSite extends Pick<Question, "message" | "choices"> {
   readonly isProof: boolean;
 }
 
-const SWEEP = { when: "if a sweep ends it within a time, such as 60 s", line: "work: { comesBackMs: 60000 }" };
+const SWEEP = { when: "if a sweep ends it in time (60 s is an example)", line: "work: { comesBackMs: 60000 }" };
 
 export const weighedTrials = onceFor((group: RouteGroup): readonly WeighedTrial[] =>
   countedTrials(group).map(([trial, assessment]) => {
@@ -68,14 +68,14 @@ function worstHarm(told: Told, works: readonly WrongSite["work"][]): Harm | unde
 }
 
 /** Builds the question about a replay whose amount differs from the first response, which could mislead the client. */
-function wrongReplay(group: RouteGroup, { words }: RouteTrial, field: string): WrongSite {
+function wrongReplay(group: RouteGroup, trial: RouteTrial, field: string): WrongSite {
   const { route, journey, volatile = [] } = group.facts;
   const line = `journeys.${journey}.volatile: ${JSON.stringify([...volatile, field])}`;
   return {
     site: route,
     work: "lacking",
     isProof: false,
-    message: `after ${words}, ${field} in a response is another value. After one request it is always the same`,
+    message: `${duringTrial(trial)}, ${field} in a response has another value than after one request. May it change?`,
     choices: [
       { when: "if a replay must have the first value", line: routeLineOf(group, "once") },
       { when: "if the field may change", line },
@@ -114,11 +114,15 @@ function wrongState(
     if (rule === "fallback") return fallbackChoices(group, trial);
     return ofPlace;
   };
+  const { responses, beforeRepeat, changes } = trial.end;
+  const isRetried =
+    (beforeRepeat !== undefined && assessment.changes === changes) ||
+    responses.filter(({ member }) => member === trial.fault?.member).length > 1;
   return {
     site: isOfRoute ? group.facts.route : (counter?.[0] ?? siteOfDifference(difference)),
     work: isSurplus(difference) && !isPart ? "surplus" : "lacking",
     isProof: level === "failure",
-    message: `after ${plainPlaces(wordsOf(trial, assessment))}, ${what} is ${found}. After ${clean.words} it is ${expected}`,
+    message: `${duringTrial(trial, isRetried)}, ${what} is ${found}. ${duringBaseline(trial, clean)}, it is ${expected}. Is that a bug?`,
     choices: choices(),
   };
 }
@@ -145,7 +149,7 @@ function counterChoices({ rules }: RouteGroup, sites: readonly string[]): Questi
 
 function routeChoices(group: RouteGroup, because: string | undefined): Question["choices"] {
   return [
-    { when: "if that must not happen", line: routeLineOf(group, "once") },
-    { when: `if ${because}`, line: routeLineOf(group, "untested") },
+    { when: "if that is a bug, to fail the run", line: routeLineOf(group, "once") },
+    { when: `to leave the route out, if ${because}`, line: routeLineOf(group, "untested") },
   ];
 }

@@ -250,9 +250,9 @@ export function choicesFor(
     return line === lineFor(list, rules) ? [] : [{ when, line }];
   };
   return [
-    ...offer("if it is an effect", "count"),
-    ...(mayLack ? offer("if only some operations write it", "sometimes") : []),
-    ...offer("if it is a log", "ignore"),
+    ...offer("if it matters, to fail the run", "count"),
+    ...(mayLack ? offer("if it may be missing, but never doubled", "sometimes") : []),
+    ...offer("if it is a log, to ignore it", "ignore"),
   ];
 }
 

@@ -20,7 +20,7 @@ const SHORTENED = {
   when: "only if you have shortened its lease, and it is back within 30 s",
   line: "work: { comesBackMs: 30000 }",
 };
-const ANY_QUEUE = { when: "if it is back within a time, such as 30 s", line: "work: { comesBackMs: 30000 }" };
+const ANY_QUEUE = { when: "if it is back in time (30 s is an example)", line: "work: { comesBackMs: 30000 }" };
 
 /** Known queue libraries: the table names that reveal them, their lease settings, and the answer to suggest. */
 const LEASES = [

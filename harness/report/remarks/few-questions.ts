@@ -43,7 +43,9 @@ function isAboutTable({ name = "", choices }: Warning): boolean {
 function joinedRepeats(plain: readonly Warning[]): readonly Warning[] {
   const [first, ...others] = plain;
   if (first === undefined || others.length === 0) return plain;
-  return [{ ...joinedQuestion([first, ...others]), message: `a repeat runs again on ${plain.length} routes` }];
+  return [
+    { ...joinedQuestion([first, ...others]), message: `a repeat runs again on ${plain.length} routes. Is that a bug?` },
+  ];
 }
 
 /** The topic of a question: the table for a column, and otherwise the name itself. */
@@ -68,11 +70,7 @@ function joinedQuestion(topic: Topic): Warning {
   const [first] = topic;
   if (topic.length === 1) return first;
   const others = [...new Set(topic.map(({ name }) => name))].slice(1);
-  const isOfRoutes = settingsOf(topic).every((line) => /^"?journeys\./.test(line));
-  const how = isOfRoutes
-    ? "Choose one line for each route"
-    : "If they differ, put each name into the line that fits it";
-  const more = `. Also undecided: ${others.join(", ")}. ${how}`;
+  const more = ` (also undecided: ${others.join(", ")})`;
   return {
     ...first,
     harms: HARM_IDS.filter((harm) => topic.some(({ harms }) => harms?.includes(harm))),

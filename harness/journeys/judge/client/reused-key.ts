@@ -25,9 +25,12 @@ export function reusedKeyQuestion({ facts }: RouteGroup, { words, end }: RouteTr
   return {
     name: `the response of ${facts.route} to a used key`,
     harms: ["lost"],
-    message: `after ${plainRequests(words)}, the last request does nothing, and gets a ${end.responses.at(-1)?.status} that differs from a replay`,
+    message: `after ${plainRequests(words)}, the last request does nothing, and gets a ${end.responses.at(-1)?.status} that differs from a replay. How does a client read that response?`,
     choices: [
-      { when: "if a client takes it for a success", line: answerLine(facts, "differentRequest", "runs") },
+      {
+        when: "if a client takes it for a success, to fail the run",
+        line: answerLine(facts, "differentRequest", "runs"),
+      },
       { when: "if it says that the key is used", line: answerLine(facts, "differentRequest", "refused") },
     ],
   };

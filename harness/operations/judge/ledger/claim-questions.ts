@@ -28,7 +28,7 @@ export function claimQuestions({ scenarios, run }: RunHistory): readonly Questio
       message: `${counted(open.length, "key")} got no final response, such as at ${name(example.last)}: ${claimText(example)}${unseen}. Does anything free the key of a request that was lost?`,
       choices: [
         { when: "if nothing does", line: "contract.leaseMs: never" },
-        { when: "if it is free after a time, such as 30 s", line: "contract.leaseMs: 30s" },
+        { when: "if it is free after a time (30 s is an example)", line: "contract.leaseMs: 30s" },
       ],
     },
   ];

@@ -81,17 +81,20 @@ async function tryOtherDecline(route: JourneyRoute, at: HandlerPoint, isLikely: 
   const { name, facts } = route.run;
   const plan = faultTrial(name, { id: "call-failed", form: "decline", at });
   const counts = ({ play }: Played): boolean => isLikely || play.end.responses[0]?.reading === "success";
-  if (!(await wrongPlayOf(route, plan, counts))) return;
+  const wrong = await wrongPlayOf(route, plan, counts);
+  if (wrong === undefined) return;
   if (facts.callRules?.required.includes(at.place)) return void (await route.run.try(plan));
   const call = routeAt(at.place);
   const lineOf = (rule: "required" | "optional"): string =>
     `dependencies.${call.dependency}.${rule}: ${JSON.stringify([...(standInOf(route, at)?.file[rule] ?? []), call.route])}`;
+  const { review, play } = wrong;
+  const data = review.places.length > 0 ? `, and leaves other data in ${review.places.join(", ")}` : "";
   ask(route, "errors", {
     name: `a decline of ${at.place}`,
     harms: ["lost"],
-    message: `if ${at.place} is declined, ${facts.route} keeps a part of its work or misleads its client`,
+    message: `when ${at.place} is declined, ${facts.route} responds with ${play.end.responses[0]?.status || "nothing"}${data}. Does the request need that call?`,
     choices: [
-      { when: "if that call is a payment", line: lineOf("required") },
+      { when: "if the request needs it, to fail the run", line: lineOf("required") },
       { when: "if the request may go on without it", line: lineOf("optional") },
     ],
   });

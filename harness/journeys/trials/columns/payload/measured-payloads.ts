@@ -25,9 +25,9 @@ export async function tryOtherRequests(route: JourneyRoute, plans: readonly Tria
       ask(route, "payload", {
         name: `a different request to ${request.route}`,
         harms: ["lost"],
-        message: `${request.route} ignores ${other} under a used \`${request.measuredKey}\`, and reports a success`,
+        message: `${request.route} ignores ${other} under a used \`${request.measuredKey}\`, and reports a success. Is that a bug?`,
         choices: [
-          { when: "if it must run or be refused", line: answerLine(run.facts, "routes", "once") },
+          { when: "if that is a bug, to fail the run", line: answerLine(run.facts, "routes", "once") },
           { when: "if the first request with that id wins", line: answerLine(run.facts, "routes", "once per key") },
         ],
       });

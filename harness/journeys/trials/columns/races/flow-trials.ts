@@ -90,9 +90,9 @@ function askAbout(route: JourneyRoute, breach: string): void {
   ask(route, "races", {
     name: `${facts.route} with ${BOUND_NAMES.staleRead}`,
     harms: ["twice"],
-    message: `${facts.route}: ${breach}`,
+    message: `${facts.route}: ${breach}. Is that a bug?`,
     choices: [
-      { when: "if that is wrong", line: answerLine(facts, "staleRead", strict) },
+      { when: "if that is a bug, to fail the run", line: answerLine(facts, "staleRead", strict) },
       { when: "if you intend that", line: answerLine(facts, "staleRead", lenient) },
     ],
   });

@@ -69,5 +69,5 @@ export function senderQuestion(
     { when: ifSo, line: answerLine(facts, "sentBy", sender) },
     { when: ifNot, line: answerLine(facts, "sentBy", "client") },
   ];
-  return { name: `the sender of ${route}`, harms: ["lost"], message, choices };
+  return { name: `the sender of ${route}`, harms: ["lost"], message: `${message}. Who sends it?`, choices };
 }

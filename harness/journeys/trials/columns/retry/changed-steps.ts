@@ -54,7 +54,7 @@ export function lostGuards(route: JourneyRoute, { explorer, check, own }: Explor
       changedRoute: run.facts.route,
       harms: ["twice"],
       message: `${run.facts.route}: ${breachOf(bound, changes)}. ${advice}`,
-      choices: added ? [{ when: "if that is wrong", line: lineFor("count", rules, added.place) }] : [],
+      choices: added ? [{ when: "if that is a bug, to fail the run", line: lineFor("count", rules, added.place) }] : [],
     };
     return { explorer, transition, bound, question, byDefault: "question" };
   });

@@ -28,7 +28,7 @@ export async function askAboutUserHeaders(route: JourneyRoute): Promise<void> {
     ask(route, "user", {
       name: `the header ${name}`,
       harms: ["lost"],
-      message: `another \`${name}\` changes the effect of ${request.route}, but under a used key that request neither runs nor is refused`,
+      message: `another \`${name}\` changes the effect of ${request.route}, but under a used key that request neither runs nor is refused. What does that header mean?`,
       choices: [
         { when: "if that header names the user", line: lineOf(true) },
         { when: "if a retry may change it", line: lineOf(false) },

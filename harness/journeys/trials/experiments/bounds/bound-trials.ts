@@ -112,7 +112,7 @@ async function notesBreach(
     service.secrets,
   );
   const [name, { strict }] = [BOUND_NAMES[kind], BOUND_SETTINGS[kind]];
-  const way = plan.walk && plan.walk.after.length > 1 ? ` (${plan.words})` : "";
+  const way = plan.walk && plan.walk.after.length > 1 ? `. The requests were ${plan.words}` : "";
   if (level === "note") {
     run.omitted.add(`${facts.route}: ${breach}. To fail that, add \`${answerLine(facts, kind, strict)}\``);
     return true;

@@ -45,7 +45,7 @@ export async function askAboutDeliveries(route: JourneyRoute): Promise<void> {
   ask(route, "retry", {
     name: `a new delivery to ${request.route}`,
     harms: ["twice"],
-    message: `${request.route} does the same work again for the same id, if only \`${fields.join("` or `")}\` differs`,
+    message: `${request.route} does the same work again for the same id, if only \`${fields.join("` or `")}\` differs. Is that still the same event?`,
     choices: [
       {
         when: "if a new delivery may change that",

@@ -117,7 +117,7 @@ function afterFinish(
   // A call without an amount, such as a mail, rightly reports each change of the status.
   const [[reopener], amounts] = [finishing.map(reopenerOf), moves.filter(({ amount }) => amount !== undefined)];
   if (!reopener || amounts.length === 0) return undefined;
-  const words = `${again} after \`${reopener.step.name}\`, which has not taken the first one back`;
+  const words = `${again}. In between, \`${reopener.step.name}\` did not undo the first effect`;
   return { transition, earlier, moves: amounts, words, answer: undefined };
 }
 

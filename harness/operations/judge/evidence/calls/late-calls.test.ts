@@ -246,7 +246,7 @@ test("a loss of Redis data in another scenario does not excuse the job of a fail
 test.each([
   ["redis:bull:mails:*", "has its defaults", 90_000],
   ["pgboss.job", "only if you have shortened", 30_000],
-  ["jobs", "such as 30 s", 30_000],
+  ["jobs", "30 s is an example", 30_000],
 ])("the question about a job in %s offers a time that fits its queue", (table, when, ms) => {
   const { run, work } = judged(killed(), []);
   const [question] = workQuestions(Object.assign({}, run, { watchedTables: { tables: [table] } }), work);

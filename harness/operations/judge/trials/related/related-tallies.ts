@@ -63,9 +63,9 @@ export function answersFor(evidence: GroupEvidence, measure: Measure): Question[
     const mayDrop = { when: "if only a fault may lose it", line: dependencyLine(call.dependency, "atMostOnce: true") };
     const mayLack = { when: "if only some operations make it", line: routeListLine("optional", call) };
     return [
-      { when: "if it is an effect", line: routeListLine("required", call) },
+      { when: "if it matters, to fail the run", line: routeListLine("required", call) },
       ...(mayBeRare ? [mayLack] : []),
-      ...(measure.has("money") ? [] : [{ when: "if this call is no effect", line: safeLine(call) }]),
+      ...(measure.has("money") ? [] : [{ when: "if the call changes nothing, to ignore it", line: safeLine(call) }]),
       ...(isLostByFault && !measure.has("money") ? [mayDrop] : []),
     ];
   }
