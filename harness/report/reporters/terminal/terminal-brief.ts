@@ -49,6 +49,7 @@ export function briefReport(given: Report, options: TerminalOptions): string {
     .slice(0, SHOWN_MAX.questions)
     .map((one) => briefQuestion(report, one, { ...options, hasTrace: one === findings[0] }, colors));
   const isAskedInList = asked.length === questions.length && asked.flat().length <= QUESTION_LINES_MAX;
+  const details = options.details ?? (failures.length > SHOWN_MAX.failures ? "add --verbose" : undefined);
   const blocks = [
     ...failures.slice(0, SHOWN_MAX.failures).map((one) => failureLines(report, one, options, colors)),
     failures.length > 0 ? secretLines(report, options, colors) : [],
@@ -59,6 +60,7 @@ export function briefReport(given: Report, options: TerminalOptions): string {
       ...withoutScorecard(report),
       ...gridLines(card, colors, options.width ?? LINE_CHARACTERS_MAX),
       ...legendLines(card, colors),
+      ...(card.columns.length > 0 && options.page ? [colors.dim("    report.html explains each column")] : []),
     ],
     ...briefNotes(report, whole, result, options, colors),
     report.reconciliation.unresolved.length > 0 ? keyLines(report, colors) : [],
@@ -70,7 +72,7 @@ export function briefReport(given: Report, options: TerminalOptions): string {
     ],
     [
       ...(options.page === undefined ? [] : [`report: ${options.page}`]),
-      ...(options.details === undefined ? [] : [`all details: ${options.details}`]),
+      ...(details === undefined ? [] : [`all details: ${details}`]),
       ...linesOf(reasonLines(report, result, true)).map(colors.yellow),
       ...verdictLines(report, result, options, colors),
     ],
