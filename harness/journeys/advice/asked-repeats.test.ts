@@ -42,7 +42,7 @@ test("a state that the repeat moves on is no mark", () => {
   const [question] = questionsOf(
     paying("POST /next", update("status", "new", "half"), update("status", "new", "done")),
   );
-  expect(question?.accept).toContain("--accept-repeats");
+  expect(question?.accept).toMatch(/ accept \d+ later/);
 });
 
 test("a question shows each request that its answer covers", () => {

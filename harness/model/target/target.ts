@@ -166,7 +166,7 @@ export const targetSchema = z
       .meta({ title: "a path or a list of paths" })
       .optional()
       .describe(
-        "The files of accepted failures, relative to the target file. `run`, `check`, and `merge` then fail only for new failures. `idemproof known --save` writes such a file",
+        "The files of accepted failures, relative to the target file. `run`, `check`, and `merge` then fail only for new failures. `idemproof accept` writes such a file",
       ),
     size: z
       .enum(SIZE_NAMES)

@@ -1,13 +1,8 @@
-/**
- * Builds the report's table of the routes that execute a repeated request again, and the command with which the user
- * accepts that behaviour.
- */
+/** Builds the report's table of the routes that execute a repeated request again. */
 import { ownLineOf, sourceText } from "../../core/source-line.ts";
 import type { Report } from "../report.ts";
 
 type Warning = NonNullable<Report["weakEvidence"]>[number];
-
-export const ACCEPT_LABEL = "to accept the plain repeats as they are today";
 
 /**
  * Returns the table of the routes that execute a repeated request again. Its first row has the column titles. It is
@@ -30,15 +25,4 @@ export function shownChoices({ repeat, joins, choices }: Warning): Warning["choi
   const journeyOf = ({ choices: [first] }: Warning) => first?.line.split(".")[1];
   const examples = joins.filter((one) => one === joins.find((other) => journeyOf(other) === journeyOf(one)));
   return examples.flatMap((one) => one.choices.map(({ when, line }) => ({ when: `${when}, for example`, line })));
-}
-
-/**
- * Returns the command that accepts the routes which execute a repeated request again. Returns undefined for a likely
- * defect, and for a question about anything else.
- */
-export function acceptCommand({ recipe }: Report, { repeat }: Warning): string | undefined {
-  if (!repeat || repeat.likely) return undefined;
-  const [, program = "idemproof", folder = "reports/latest", quote = ""] =
-    /^(.*?) replay (.*?)[/\\]report\.json('?)/.exec(recipe?.command ?? "") ?? [];
-  return `${program} check ${folder}${quote} --accept-repeats`;
 }

@@ -1,24 +1,19 @@
 /** Makes `summary.json`, from a report or from the error that prevented one. */
 
 import { notCovered, untestedJobsIn } from "../not-covered.ts";
-import { numberedQuestions } from "../numbered.ts";
+import { acceptCommandOf, type NumberedQuestion, numberedQuestions } from "../numbered.ts";
 import type { Report } from "../report.ts";
 import type { RunSummary } from "../run-summary-schema.ts";
 import { resultOf } from "./failures/known-text.ts";
 import { limitText } from "./failures/told-causes.ts";
 import { findingsOf, stepsOf } from "./findings.ts";
 import { openBesideScorecard } from "./gaps/open-scenarios.ts";
-import type { Warning } from "./questions.ts";
-import { acceptCommand } from "./repeat-table.ts";
 
 export const SUMMARY = "summary.json";
 
 export function runSummaryOf(report: Report): RunSummary {
   const result = resultOf(report);
-  const questions = numberedQuestions(report).map(({ number, question }) => ({
-    number,
-    ...questionOf(question, report),
-  }));
+  const questions = numberedQuestions(report).map((one) => questionOf(one, report));
   const reasons = result === "pass" ? [] : reasonsOf(report);
   const open = notCovered(report);
   const untestedJobs = untestedJobsIn(report);
@@ -48,13 +43,16 @@ export function summaryText(summary: RunSummary): string {
   return `${JSON.stringify(summary, null, 2)}\n`;
 }
 
-function questionOf(question: Warning, report: Report): RunSummary["questions"][number] {
+function questionOf({ number, question }: NumberedQuestion, report: Report): RunSummary["questions"][number] {
   const { message, choices, joins = [question] } = question;
-  const [likely, accept] = [question.repeat?.likely, acceptCommand(report, question)];
+  const likely = question.repeat?.likely;
+  const accept =
+    question.repeat && !likely && (acceptCommandOf(report, number, "later") ?? `idemproof accept ${number} later`);
   const repeats = joins.flatMap(({ name = "", repeat }) =>
     repeat ? { route: name, effect: repeat.effect, code: repeat.source } : [],
   );
   return {
+    number,
     text: message,
     answers: choices,
     ...(repeats.length > 0 && { repeats }),

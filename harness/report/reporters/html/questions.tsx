@@ -4,11 +4,11 @@
  */
 
 import type { VNode } from "preact";
-import { numberedQuestions } from "../../numbered.ts";
+import { answerCommands, type NumberedQuestion, numberedQuestions } from "../../numbered.ts";
 import type { Report } from "../../report.ts";
 import { capitalized } from "../capitalized.ts";
 import { likelyFacts, type Warning } from "../questions.ts";
-import { ACCEPT_LABEL, acceptCommand, repeatTable, shownChoices } from "../repeat-table.ts";
+import { repeatTable, shownChoices } from "../repeat-table.ts";
 import { TraceView } from "./failures/trace-view.tsx";
 import { Table } from "./table.tsx";
 
@@ -17,32 +17,26 @@ export function Questions({ report }: { report: Report }): VNode | null {
   if (questions.length === 0) return null;
   return (
     <ul id="questions" class="reasons">
-      {questions.map(({ question: one, number }, at) => (
-        <Question
-          key={one.message}
-          question={one}
-          number={number}
-          command={acceptCommand(report, one)}
-          isFirst={at === 0}
-        />
+      {questions.map((one, at) => (
+        <Question key={one.number} report={report} numbered={one} isFirst={at === 0} />
       ))}
     </ul>
   );
 }
 
 function Question({
-  question,
-  number,
-  command,
+  report,
+  numbered,
   isFirst,
 }: {
-  question: Warning;
-  number: number;
-  command: string | undefined;
+  report: Report;
+  numbered: NumberedQuestion;
   isFirst: boolean;
 }): VNode {
+  const { question, number } = numbered;
   const trace = question.repeat?.likely?.trace;
-  const choices = [...shownChoices(question), ...(command ? [{ when: ACCEPT_LABEL, line: command }] : [])];
+  const commands = answerCommands(report, numbered);
+  const choices = commands.length > 0 ? commands : shownChoices(question);
   return (
     <li>
       <strong>{`Question [${number}]: `}</strong>
