@@ -56,7 +56,9 @@ async function acceptFindings(words: readonly string[], options: Options): Promi
   for (const finding of named.length > 0 ? named.filter((one) => one !== undefined) : all)
     decisions.push(...(await decisionsOn(finding, word, options, dialog)));
   const changes = await accept(report, path, decisions);
-  const answered = new Set(decisions.map(({ finding, answer }) => `${answer.word}: ${titleOf(finding)}`));
+  const answered = new Set(
+    decisions.map(({ finding, answer }) => `${finding.number}. ${answer.subject}: ${answer.word}`),
+  );
   const last = changes.length > 0 ? "Review and commit the change. The next run uses it." : "No file has changed.";
   print([...answered, ...changes.flatMap(changeLines), "", last]);
 }
@@ -74,11 +76,14 @@ async function decisionsOn(finding: NumberedFinding, word: string, { only, reaso
     throw usage(`no setting answers ${finding.number}. Its text says what to change`, [finding]);
   const decisions: Decision[] = [];
   const asks = word === "" && dialog.isAsking;
-  if (asks) process.stderr.write(`\n${escaped(titleOf(finding))}\n`);
-  for (const subject of only ?? subjects) {
+  // A word answers for the subjects that offer it. The others stay open.
+  const offering = subjects.filter((one) => finding.allAnswers.some((it) => it.subject === one && it.word === word));
+  for (const subject of only ?? (offering.length > 0 ? offering : subjects)) {
     const answers = finding.allAnswers.filter((one) => one.subject === subject);
     const [first] = answers;
-    if (asks) for (const line of answerLines(answers)) process.stderr.write(`${escaped(line)}\n`);
+    if (asks)
+      for (const line of ["", titleOf(finding, subject), ...answerLines(answers)])
+        process.stderr.write(`${escaped(line)}\n`);
     const usual = first && (answers.length === 1 || first.word === "known") ? first.word : "";
     const answer = asks
       ? await dialog.optional(`Your answer for ${subject}?`, (typed) => answerFor(typed, answers, finding))
@@ -89,10 +94,13 @@ async function decisionsOn(finding: NumberedFinding, word: string, { only, reaso
   return decisions;
 }
 
-/** A question about a route also takes the answers that it does not list, such as `once per :id`. */
+/** A question about a route also takes the answers that it does not list, such as `once per :id`. A number may differ. */
 function answerFor(typed: string, answers: readonly Answer[], finding: NumberedFinding): Answer {
   const listed = answers.find(({ word }) => word.toLowerCase() === typed.toLowerCase().replaceAll(" ", "-"));
   if (listed) return listed;
+  const [, name, amount] = /^(\w+=)(\d\w*)$/.exec(typed) ?? [];
+  const example = name && answers.find(({ word }) => word.startsWith(name));
+  if (example) return { ...example, word: typed, line: example.line?.replace(/\w+(?=[ }]*$)/, `${amount}`) };
   const ofRoute = answers.find(({ line = "" }) => ROUTE_KEY.test(line.replace(/^"/, "")));
   if (ofRoute?.line && (scopeOf(typed) ?? plainAnswerOf(typed)))
     return { ...ofRoute, word: typed, line: ofRoute.line.replace(/: (?!.*: ).*/, () => `: ${JSON.stringify(typed)}`) };
@@ -112,8 +120,11 @@ function listOf(findings: readonly NumberedFinding[]): readonly string[] {
   return [...lines, ...example];
 }
 
-function titleOf(finding: NumberedFinding): string {
-  return `${finding.number}. ${"failure" in finding ? findingOf(finding.failure).headline : finding.question.message}`;
+/** With a `subject`, it describes only that part of a question. */
+function titleOf(finding: NumberedFinding, subject?: string): string {
+  if ("failure" in finding) return `${finding.number}. ${findingOf(finding.failure).headline}`;
+  const { message } = finding.question.joins?.find(({ name }) => name === subject) ?? finding.question;
+  return `${finding.number}. ${message}`;
 }
 
 function answerLines(answers: readonly Answer[]): readonly string[] {

@@ -33,7 +33,7 @@ export function withSetting(bytes: Buffer, line: string, comment?: string): Buff
 
 /** Appends the comment to each line of a YAML text that is new. */
 export function withComment(before: string, after: string, comment = ""): string {
-  const text = comment.replace(/[\p{Cc}\s]+/gu, " ").trim();
+  const text = comment.replace(/[\p{Cc}\p{Bidi_Control}\s]+/gu, " ").trim();
   const old = new Set(before.split(/[\r\n]+/));
   return after.replace(/[^\r\n]+/g, (line) =>
     !text || old.has(line) || /^\s*#/.test(line) ? line : `${line} # ${text}`,

@@ -80,6 +80,16 @@ export function parseTarget(
   return target;
 }
 
+/** The first mistake that an edit adds. It reads no variable and no other file, so only the difference has a meaning. */
+export function newMistakeIn(before: unknown, after: unknown): string | undefined {
+  const [old = [], now = []] = [before, after].map((input) => {
+    const value = asMeant(withDottedKeys(withLongContract(input)), targetForm());
+    const issues = targetFileSchema.safeParse(value).error?.issues ?? [];
+    return [...schemaMistakes(issues, targetForm(), value), ...brokenRules(value)].map(lineOf);
+  });
+  return now.find((one) => !old.includes(one));
+}
+
 function check(
   input: unknown,
   directory: string,

@@ -7,7 +7,8 @@ import { Failure, messageOf } from "../../core/fail.ts";
 import type { Answer, NumberedFinding } from "../../report/numbered.ts";
 import { reportsIn } from "../../report/parts/report-parts.ts";
 import type { Report } from "../../report/report.ts";
-import { withComment, withSetting } from "../../target-file/edit-setting.ts";
+import { keysIn, withComment, withSetting } from "../../target-file/edit-setting.ts";
+import { newMistakeIn } from "../../target-file/target-file.ts";
 import { knownPathsOf } from "../failures/known-reports.ts";
 import { KNOWN_FILE, KNOWN_KEY_COMMENT } from "../failures/save-known.ts";
 import { readSnapshot, snapshotPathOf } from "../reports/accept-repeats.ts";
@@ -60,16 +61,27 @@ export async function accept(report: Report, path: string, decisions: readonly D
         const old = drafts.get(file)?.toString() ?? readSnapshot(file);
         const own = groups.filter(({ facts }) => facts.journey === group.facts.journey);
         const text = withTodaysBehaviour(old, own, answer);
-        drafts.set(file, Buffer.from(withComment(old ?? "", text, reason)));
+        const unexplained = old ?? /^logs:.*/m.exec(text)?.[0] ?? "";
+        drafts.set(file, Buffer.from(withComment(unexplained, text, reason)));
       }
     }
   }
+  const draft = drafts.get(target.path);
+  const undone = decisions.find(({ answer: { line } }) => line && draft && !withSetting(draft, line)?.equals(draft));
+  if (undone)
+    throw new Failure(
+      "usage",
+      `a later answer would replace \`${undone.answer.line}\`, so nothing was accepted. Give only one of the two`,
+    );
   return (await Promise.all([...drafts].map(([file, bytes]) => write(file, bytes)))).flat();
 }
 
 async function addSetting(drafts: Drafts, { path }: FoundTarget, line: string, comment?: string): Promise<void> {
-  const bytes = withSetting(drafts.get(path) ?? (await readFile(path)), line, comment);
+  const before = drafts.get(path) ?? (await readFile(path));
+  const bytes = withSetting(before, line, comment);
   if (bytes === undefined) throw new Failure("usage", `${path}: cannot edit this file safely. Add \`${line}\` to it`);
+  const mistake = newMistakeIn(keysIn(decoded(before)), keysIn(decoded(bytes)));
+  if (mistake) throw new Failure("usage", `${path}: \`${line}\` does not fit, so nothing was accepted. ${mistake}`);
   drafts.set(path, bytes);
 }
 

@@ -5,14 +5,14 @@
 import { isMap } from "../../core/json.ts";
 
 export const DOTTED_ROOTS = ["tables", "contract", "related", "journeys", "dependencies", "work"];
-const DOTTED = new RegExp(String.raw`^(${DOTTED_ROOTS.join("|")})(\.\w[\w-]*)+$`);
+const DOTTED = new RegExp(String.raw`^(journeys\.[^.]+|${DOTTED_ROOTS.join("|")})(\.\w[\w-]*)+$`);
 /** Matches the key of the user's decision for one route, as in `journeys.smoke.routes.POST /v1.2/orders: once`. */
 export const ROUTE_KEY = /^journeys\.(.+?)\.routes\.(.+)$/;
 /** Matches any setting of a journey for one route, as in `journeys.smoke.secondUse.POST /pay: once`. */
-const ROUTE_SETTING_KEY = /^journeys\.(.+?)\.(\w+)\.([a-z-]+\s+\/.*)$/i;
+const ROUTE_SETTING_KEY = /^journeys\.(.+?)\.(\w+)\.([a-z-]+\s.*)$/i;
 
 /** Matches the key of a mock response, as in `dependencies.bank.respond.GET /v1.2/charges: { body: [] }`. */
-const RESPONSE_KEY = /^dependencies\.(\w+)\.respond\.([A-Z]+ .+)$/;
+const RESPONSE_KEY = /^dependencies\.([\w-]+)\.respond\.([A-Z]+ .+)$/;
 
 /** Matches the key that accepts a block, as in `untestedCode.src/orders.js > ship: accepted`. */
 const CODE_KEY = /^untestedCode\.(.+)$/;
