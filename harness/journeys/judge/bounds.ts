@@ -48,9 +48,9 @@ export function boundQuestions(groups: readonly RouteGroup[]): readonly Question
       return {
         name: `${facts.route} with ${BOUND_NAMES[asked.kind]}`,
         harms: [isSurplusKind(asked.kind) ? "twice" : "lost"],
-        message: `${facts.route}: ${asked.breach}`,
+        message: `${facts.route}: ${asked.breach}. Is that a bug?`,
         choices: [
-          { when: "if that is wrong", line: answerLine(facts, setting, strict) },
+          { when: "if that is a bug, to fail the run", line: answerLine(facts, setting, strict) },
           { when: "if you intend that", line: answerLine(facts, setting, lenient) },
         ],
       };
