@@ -39,7 +39,7 @@ test("five defects behind misleading names each raise a question", LIMIT, async 
   expect(questions, output).toEqual([
     expect.stringMatching(/^POST \/bons\/:id: .* although bons.last_used_at is set/),
     expect.stringContaining("POST /einwurf ignores another `wert` under a used `zahl`"),
-    "a repeat runs again on 2 routes",
+    "a repeat runs again on 2 routes. Is that a bug?",
     expect.stringContaining("if PUT /kisten/:id arrives after"),
   ]);
   expect(output.match(/(?<=^ +POST )\S+(?= +there is one more)/gm)?.sort()).toEqual(["/kurs", "/takt"]);
