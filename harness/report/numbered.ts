@@ -1,6 +1,7 @@
 /** Numbers the new failures and the questions of a report, and lists the answers that `idemproof accept` takes for each. */
 
 import { firstOfEach } from "../core/grouped.ts";
+import { shellWord } from "../core/shell-word.ts";
 import type { Report } from "./report.ts";
 import { type ToldCause, toldCauses } from "./reporters/failures/told-causes.ts";
 import { questionsOf, type Warning } from "./reporters/questions.ts";
@@ -47,9 +48,14 @@ export function numberedQuestions(report: Report): readonly NumberedQuestion[] {
 /** Each answer to a finding, with the command that gives it. Empty if the run had no target file. */
 export function answerCommands(
   report: Report,
-  { number, answers }: Pick<Numbered, "number" | "answers">,
+  { number, answers, allAnswers = [] }: Pick<Numbered, "number" | "answers"> & Partial<Numbered>,
 ): Warning["choices"] {
-  return answers.flatMap(({ when, word }) => {
+  const isOfSeveral = allAnswers.some(({ subject }) => subject !== answers[0]?.subject);
+  const forOne = (isOfSeveral ? answers.slice(0, 1) : []).map(({ word, subject }) => ({
+    when: "to answer for only one, for example",
+    word: `${word} --only ${shellWord(subject)}`,
+  }));
+  return [...answers, ...forOne].flatMap(({ when, word }) => {
     const line = acceptCommandOf(report, number, word);
     return line === undefined ? [] : { when, line };
   });
@@ -65,29 +71,37 @@ export function acceptCommandOf({ recipe }: Report, number: number, word: string
 
 function answersToFailure({ lead: { route, operation = "" } }: ToldCause): readonly Answer[] {
   const subject = route?.name ?? operation;
-  const known = { word: "known", when: "to repair it later", subject };
+  const known = { word: "known", when: "to let the run pass until you repair it", subject };
   return route?.regression ? [known, { ...INTENDED, subject, ...route.regression }] : [known];
 }
 
 const INTENDED = { word: "intended", when: "if you intend this change" };
 
-/** Answers with different meanings get letters in place of a word that they would share. */
+/** Answers with different meanings get letters in place of a word that they would share, and then show their lines. */
 function answersToQuestion(question: Warning): readonly Answer[] {
   const all = (question.joins ?? [question]).flatMap(({ name = "", choices, repeat, changedRoute }): Answer[] => [
     ...choices.map((choice) => ({ ...choice, word: wordOf(choice.line), subject: name })),
-    ...(repeat ? [{ word: "later", when: "to decide later, without a tick", subject: name }] : []),
+    ...(repeat ? [{ word: "later", when: "to let the run pass, and decide later", subject: name }] : []),
     ...(changedRoute ? [{ ...INTENDED, subject: changedRoute }] : []),
   ]);
   const isUnclear = ({ word, when }: Answer) => !word || all.some((one) => one.word === word && one.when !== when);
   const meanings = [...new Set(all.filter(isUnclear).map(({ when }) => when))];
-  return all.map((one) => (isUnclear(one) ? { ...one, word: (10 + meanings.indexOf(one.when)).toString(36) } : one));
+  const letterOf = ({ when }: Answer): string => (10 + meanings.indexOf(when)).toString(36);
+  return all.map((one) => (isUnclear(one) ? { ...one, word: letterOf(one), when: `${one.when} (${one.line})` } : one));
 }
 
-/** The value of a setting if that is a word, such as `once`, and else its name, such as `ignore`. Empty for a number. */
+/**
+ * The value of a setting if that is made of words, such as `once-per-user`. Otherwise its name, such as `ignore`, and
+ * a number too: `comesBackMs=60000`. Empty if a shell would need quotes.
+ */
 function wordOf(line: string): string {
-  const [, list] = /(\w+): \[.*\][ }]*$/.exec(line) ?? [];
-  if (list && !/^"?journeys\./.test(line)) return list;
-  const [, name = "", value = ""] = /(\w*): ([a-z]+(?: per key)?)[ }]*$/.exec(line) ?? [];
-  if (value === "true" || value === "false") return name && (value === "true" ? name : `no-${name}`);
-  return value.replaceAll(" ", "-");
+  const [, inner] = /^"?(?:journeys|dependencies)\.[^.]+\.(\w+)/.exec(line) ?? [];
+  const [, last, value = ""] = /(\w*)"?: (\[.*\]|[^:]*?|once per .*?)[ }]*$/.exec(line) ?? [];
+  const name = inner ?? last ?? "";
+  if (inner && line.endsWith("}")) return inner;
+  if (value === "false" || value === "[]") return `no-${name}`;
+  if (/^\d/.test(value)) return `${name}=${value}`;
+  if (value === "true" || !/^[a-z]/.test(value)) return name;
+  const word = value.replace(/,? /g, "-");
+  return /^[\w.:/-]+$/.test(word) ? word : "";
 }
