@@ -90,3 +90,24 @@ test.each([
   const { violations } = await run("/gifts", FINISH + GIFTS.replace("ANSWER", answer) + timer, OF_GIFTS);
   expect(violations).toHaveLength(failures);
 });
+
+/** A retry with an old key is slower than the sweeper's interval, as on a busy machine. */
+const SLOW_RETRY = serving(`{
+  "/gifts": async ({ headers }) => {
+    const key = [headers["idempotency-key"]];
+    await jobs.sql(\`with made as (insert into idempotency_keys (key) values ($1) on conflict do nothing returning key)
+      insert into holds (status) select 'open' from made\`, key);
+    const [{ old }] = await jobs.sql("select now() - created_at between '9 min' and '1 hour' as old from idempotency_keys where key = $1", key);
+    if (old) await jobs.sql("select pg_sleep(3.5)");
+    return [{}];
+  },
+}`);
+
+test("a sweeper does not run by itself on the rows that were aged with a key", async () => {
+  const sweep =
+    "update holds set status = 'expired' where status = 'open' and created_at < now() - interval '5 minutes'";
+  const timer = `setInterval(() => jobs.sql("${sweep}").catch(() => {}), 3_100);`;
+  const { report } = await run("/gifts", SLOW_RETRY + timer, "--only expired-retention --route /gifts");
+  expect(runSummaryOf(report).result).toBe("pass");
+  expect(JSON.stringify(report)).toContain("within a retention of 10 min");
+});

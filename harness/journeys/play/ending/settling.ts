@@ -15,15 +15,26 @@ export async function settledReview({ play, review }: Ending, leastMs = 0): Prom
   const pollMs = play.end.isSecondPlay ? Math.max(PATIENT_POLL_MS_MAX, comesBackMsOf(play)) : POLL_MS_MAX;
   const from = performance.now();
   await target.waits.drain(learnt.quietMs, play.end.isInJob || play.trial.plan.kind === "fault");
+  const { jobClock, polls } = target;
+  const isHeldByAge = jobClock.held !== undefined && play.base.waitingJobs === undefined;
+  const awaitsTimer = (): boolean =>
+    (play.end.isSecondPlay && comesBackMsOf(play) > 0) || (polls.isAnyDue(pollMs) && !polls.isAnyDue(POLL_MS_MAX));
   let last: TrialReview | undefined;
   const isOver = async (): Promise<boolean> => {
     if (!target.waits.isSettled(learnt.quietMs)) return false;
     const isSettled = performance.now() - from >= leastMs && target.waits.isSettled(learnt.quietMs, pollMs);
     await play.look();
     last = review();
-    return isSettled || last.level === "right";
+    if (isSettled || last.level === "right") return true;
+    // Ageing has held the timers, but a slow poll or the owner's `work.comesBackMs` needs them to run.
+    if (isHeldByAge && awaitsTimer()) jobClock.hold(undefined);
+    return false;
   };
-  if ((await until(isOver, leastMs + 3 * (learnt.quietMs + pollMs), LOOK_EVERY_MS)) && last) return last;
+  const isInTime = await until(isOver, leastMs + 3 * (learnt.quietMs + pollMs), LOOK_EVERY_MS);
+  if (isHeldByAge && jobClock.held === undefined) {
+    await jobClock.holdTimers();
+    await target.waits.settle(learnt.quietMs);
+  } else if (isInTime && last) return last;
   await play.look();
   return review();
 }

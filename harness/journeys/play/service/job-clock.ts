@@ -42,6 +42,8 @@ export class JobClock {
   #held: Checkpoint["waitingJobs"];
   #lastWoken: LongTimer | undefined;
   readonly #awake = new Set<LongTimer>();
+  /** The timers that `stopTimers` has waited for in vain, as for a loop that an error has ended. */
+  #lost: readonly string[] = [];
 
   constructor(running: () => RunningTarget, gate: Gate, polls: Polls) {
     this.#running = running;
@@ -69,6 +71,34 @@ export class JobClock {
     const held = deferred();
     this.#gate.heldPolls = held;
     setTimeout(() => this.#gate.heldPolls === held && this.#gate.releasePolls(), POLLS_HELD_MS_MAX).unref();
+  }
+
+  /** Call this before stored times move back. No known timer then fires by itself until the next restore. */
+  async holdTimers(): Promise<void> {
+    const timers = [...this.recurring.values()].flatMap(({ job }) => (job.kind === "timer" ? job : []));
+    if (this.#held !== undefined || timers.length === 0) return;
+    this.hold(timers);
+    await this.stopTimers(timers);
+  }
+
+  /**
+   * Holds the timers of these jobs, and waits until each is set. A run that has begun earlier, or with its process, may
+   * not have sent a statement yet. It must end before the rows become due.
+   */
+  async stopTimers(jobs: readonly TimedJob[] = []): Promise<void> {
+    if (jobs.length === 0) return;
+    const { lineHook, urls } = this.#running();
+    lineHook?.timers.hold([...(this.#held ?? []), ...jobs].map(({ name }) => name));
+    const repeating = jobs.filter(({ kind, name }) => kind === "timer" && this.recurring.has(name));
+    const lost = this.#lost;
+    const areSet = async (): Promise<boolean> => {
+      const timers = await this.#timers();
+      this.#lost = repeating.flatMap((job) =>
+        urls.flatMap((_, replica) => (timerAmong(timers, job, replica) ? [] : `${job.name} ${replica}`)),
+      );
+      return this.#lost.every((one) => lost.includes(one));
+    };
+    if (repeating.length > 0) await until(areSet, UNTIL_SET_MS, LOOK_EVERY_MS);
   }
 
   /** Whether the job that was woken last has set its timer again, which shows that it repeats. */
@@ -156,13 +186,7 @@ export class JobClock {
     let own: LongTimer | undefined;
     const isFound = async (): Promise<boolean> => {
       // Include the jobs that are running now, because a repeating job may set its next timer only when it ends.
-      const timers = [...this.#awake, ...(await this.#timers())].filter(
-        ({ name }) => name === job.name || name === job.startedBy,
-      );
-      const sockets = [...new Set(timers.map(({ socket }) => socket))].sort();
-      const found = timers.find(({ socket, process }) =>
-        job.isOfFewProcesses ? socket === sockets[replica % sockets.length] : process === replica,
-      );
+      const found = timerAmong([...this.#awake, ...(await this.#timers())], job, replica);
       own = found && { ...found };
       return own !== undefined || signal.aborted;
     };
@@ -173,6 +197,14 @@ export class JobClock {
   async #timers(): Promise<readonly LongTimer[]> {
     return (await this.#running().lineHook?.timers.list()) ?? [];
   }
+}
+
+function timerAmong(all: readonly LongTimer[], job: TimedJob, replica: number): LongTimer | undefined {
+  const timers = all.filter(({ name }) => name === job.name || name === job.startedBy);
+  const sockets = [...new Set(timers.map(({ socket }) => socket))].sort();
+  return timers.find(({ socket, process }) =>
+    job.isOfFewProcesses ? socket === sockets[replica % sockets.length] : process === replica,
+  );
 }
 
 function isSame(one: LongTimer, other: LongTimer | undefined): boolean {

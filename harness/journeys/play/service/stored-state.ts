@@ -101,9 +101,10 @@ export class StoredState {
       await strays.beforeRestore();
       const seconds = options.keepsTimes ? 0 : Math.floor((Date.now() - checkpoint.atMs) / 1000);
       const states = shiftedStates(checkpoint, origin.first, seconds, origin.namedTimes);
-      jobClock.hold(checkpoint.waitingJobs);
       aliases.renew(checkpoint, options.aliases);
       await this.#write(options.skipsIds ? states.map(withSkippedIds) : states);
+      // An overdue timer fires as soon as it is free, so free it only when the aged rows are gone.
+      jobClock.hold(checkpoint.waitingJobs);
       this.isEdited = checkpoint.isEdited ?? false;
       this.#spread = checkpoint.spread;
       deadlines.forgetAges();
@@ -115,11 +116,13 @@ export class StoredState {
     };
     await jobClock.starts.stopAll();
     await waits.untilUp();
+    await jobClock.stopTimers(checkpoint.waitingJobs);
     // The write fails if the service has left a transaction open, so restart and write again.
     // Any other error is thrown then.
     const restored = options.restarts ? null : await gate.paused(0, write).catch(() => null);
     if (restored !== null) return restored;
     await restarts.all(write);
+    await jobClock.stopTimers(checkpoint.waitingJobs);
     return gate.paused(QUIET_MS, write);
   }
 
@@ -144,7 +147,8 @@ export class StoredState {
 
   /** Backdates by `ms` the timestamps that were stored after the checkpoint `since` and that `mayMove` accepts. */
   async age(since: Checkpoint, ms: number, wakesQueues = true, mayMove?: TimeShift["moves"]): Promise<void> {
-    const { origin, deadlines, gate, polls, jobs, restarts } = this.#target;
+    const { origin, deadlines, gate, polls, jobs, restarts, jobClock } = this.#target;
+    await jobClock.holdTimers();
     const write = async (): Promise<void> => {
       const now = await this.checkpoint();
       const states = shiftedStates(now, since, -Math.ceil(ms / 1000), origin.namedTimes, mayMove);

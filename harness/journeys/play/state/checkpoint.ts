@@ -17,7 +17,7 @@ export interface Checkpoint {
   readonly spread?: IdSpread;
   /** Idemproof has written a value itself, so that the service may be unable to reach this state. */
   readonly isEdited?: true;
-  /** Set if timestamps were moved into the past to give these timed jobs work. Only a trial may then start the jobs. */
+  /** Set if timestamps were moved into the past, which may give these timed jobs work. Only a trial may then start the jobs. */
   readonly waitingJobs?: readonly TimedJob[];
   /** When the checkpoint was taken, as a `Date.now()` value. */
   readonly atMs: number;
