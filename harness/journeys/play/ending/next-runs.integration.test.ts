@@ -16,8 +16,10 @@ server.removeAllListeners("request").on("request", async (request, response) => 
 });`;
 }
 
-async function run(paths: string, schedule: string, flags: string) {
-  const directory = await temporaryFiles(timedJobsProject({ isFixed: true, paths, schedule }));
+async function run(paths: string, schedule: string, flags: string, idleMs = 0) {
+  const files = timedJobsProject({ isFixed: true, paths, schedule });
+  const smoke = `await new Promise((resolve) => setTimeout(resolve, ${idleMs}));\n${files["smoke.mjs"]}`;
+  const directory = await temporaryFiles({ ...files, "smoke.mjs": smoke });
   const { stdout } = await idemproof(["run", "target.yaml", ...`--quick --json --no-minimise ${flags}`.split(" ")], {
     directory,
   });
@@ -110,4 +112,17 @@ test("a sweeper does not run by itself on the rows that were aged with a key", a
   const { report } = await run("/gifts", SLOW_RETRY + timer, "--only expired-retention --route /gifts");
   expect(runSummaryOf(report).result).toBe("pass");
   expect(JSON.stringify(report)).toContain("within a retention of 10 min");
+});
+
+test("a second play still waits for two slow polls that finish the aged work only together", async () => {
+  const mark = `update idempotency_keys set response = '0' where key in (select key ${STALE})`;
+  const work = `with done as (update idempotency_keys set response = '{}' where response::text = '0' returning key)
+    insert into gifts (amount) select 500 from done`;
+  const timers = [work, mark].map(
+    (sql) => `setInterval(() => jobs.sql(${JSON.stringify(sql)}).catch(() => {}), 3_500);`,
+  );
+  const schedule = FINISH + GIFTS.replace("ANSWER", "[{}]") + timers.join("\n");
+  // The test starts late, so that the run learns the interval of the polls.
+  const { violations } = await run("/gifts", schedule, OF_GIFTS, 11_000);
+  expect(violations).toEqual([]);
 });
