@@ -61,3 +61,8 @@ test("a reason cannot add a setting", () => {
     "name: a\ntables.count: [b] # ok name: b [2J\n",
   );
 });
+
+test.each(["\n", "\r\n", "\r"])("a second answer joins the list of the first, in lines that end in %j", (end) => {
+  const text = (items: string) => `name: a${end}tables.count: [${items}]${end}`;
+  expect(withSetting(Buffer.from(text("a")), "tables.count: [b]")?.toString()).toBe(text("a, b"));
+});

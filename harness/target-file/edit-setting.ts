@@ -54,7 +54,7 @@ function withValue(text: string, [key, given]: Setting): string | undefined {
   const items = Array.isArray(given) && given.length > 0 ? [old ?? []].flat() : undefined;
   const value = items ? [...new Set([...items, given].flat())] : given;
   if (isDeepStrictEqual(old, value)) return text;
-  const document = parseDocument(text);
+  const document = documentOf(text);
   const nodes = [[key], path].map((place) => document.getIn(place, true)).filter(isNode);
   const tries = [...nodes.map((node) => replaced(text, node, value)), withLine(text, [key, value])];
   const expected = withPath(settingsIn(text), path, value);
@@ -80,7 +80,7 @@ function replaced(text: string, node: Node, value: unknown): string {
 function withLine(text: string, [key, value]: Setting): string {
   const line = `${valueText(text, key)}: ${valueText(text, value)}`;
   if (isJson(text)) {
-    const start = (parseDocument(text).contents?.range[0] ?? 0) + 1;
+    const start = (documentOf(text).contents?.range[0] ?? 0) + 1;
     return `${text.slice(0, start)}${/^\s*/.exec(text.slice(start))?.[0]}${line},${text.slice(start)}`;
   }
   const indent = /^( *)[\w"']/m.exec(text)?.[1] ?? "";
@@ -95,8 +95,13 @@ function valueText(text: string, value: unknown): string {
 }
 
 function isJson(text: string): boolean {
-  const { contents } = parseDocument(text);
+  const { contents } = documentOf(text);
   return isYamlMap(contents) && contents.flow === true;
+}
+
+/** The parser knows no line that ends in CR alone. Each offset stays as it is. */
+function documentOf(text: string) {
+  return parseDocument(text.replace(/\r(?!\n)/g, "\n"));
 }
 
 function lineEndOf(text: string): string {
