@@ -158,7 +158,7 @@ function questionOf(part: Part, { main, parts }: Footprint, isBlind: boolean, ru
   const ask = (harms: Question["harms"], message: string): Question => ({
     name,
     harms,
-    message,
+    message: `${message}. Does that write matter?`,
     choices: choicesFor([name], rules, harms.includes("lost")),
   });
   if (role === "unclear" && isPerAttempt && (main?.isGuessed || !main?.isPerAttempt)) {

@@ -82,7 +82,7 @@ function messageOf(doubts: readonly [Doubt, ...Doubt[]]): string {
   const { tally, harm, attempts, scenario } = doubts.find((one) => one.harm === "twice") ?? doubts[0];
   const count = doubts.filter((one) => one.harm === harm).length;
   const { what, found, expected, sent = counted(attempts, "attempt"), after = "one success" } = tally.amounts ?? {};
-  const example = `${what} is ${found} after ${sent} in ${scenario}, and ${expected} after ${after}`;
+  const example = `${what} is ${found} after ${sent} in ${scenario}, and ${expected} after ${after}. Is that a bug?`;
   if (keylessKindOf(scenario)) return `${tally.site} differs in ${counted(count, "trial")}: ${example}`;
   const deed = tally.isOtherAmount ? "has another amount in" : DEEDS[harm];
   return `${tally.site} ${deed ?? "was written despite the refusal of"} ${counted(count, "operation")}: ${example}`;
