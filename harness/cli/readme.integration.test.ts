@@ -83,7 +83,7 @@ describe("the commands of the README and the manual", () => {
   test("the demo prints the failure that the README shows, and fetches no Toxiproxy", async () => {
     const [, shown = ""] = /^```text\n([\s\S]*?)^```/m.exec(pages[0] ?? "") ?? [];
     const line = `${DEMO} -s -- --report-dir ${join(directory, "demo")}`;
-    const { code, stdout, stderr } = await runProcess("/bin/sh", ["-c", line], {});
+    const { code, stdout, stderr } = await runProcess("/bin/sh", ["-c", line], { env: { IDEMPROOF_VERBOSE: "0" } });
     expect([code, missingLines(shown, stdout)], `${stdout}\n${stderr}`).toEqual([1, []]);
     expect(stdout).not.toContain("Toxiproxy");
     expect(await readdir(join(directory, "demo", "logs"))).not.toContainEqual(expect.stringContaining("toxiproxy"));
