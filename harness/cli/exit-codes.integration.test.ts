@@ -53,7 +53,7 @@ test("cells that were left out, and a route that no test reaches, do not prevent
   const { code, output } = await runJourney({});
   expect(code, output).toBe(0);
   expect(output).toMatch(/DELETE +\/account +not tested/);
-  expect(output).toMatch(/POST \/payments.*(–|no column had all its trials)/);
+  expect(output).toMatch(/POST \/payments.*–/);
 });
 
 test("a payment that is repeated at a provider that ignores keys fails the run", async () => {
