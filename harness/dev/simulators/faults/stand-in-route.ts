@@ -144,7 +144,7 @@ export function standInRoute(sketch: Sketch, situation = "") {
       ...sketch.plays,
     },
   };
-  const review = { level: "right", ...sketch.review };
+  const review = { level: "right", places: [], ...sketch.review };
   const resultOf = (plan: PlannedTrial) => ({ play: { trial: { plan }, end, ...sketch.play }, review });
   const candidates = new CandidateLog(gaps, String);
   const candidateOf = (plan: PlannedTrial) => ({ situation, id: lineOf(plan) }) as never;
