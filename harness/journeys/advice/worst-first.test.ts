@@ -187,3 +187,17 @@ test("a refusal that hides its effect is the harm, and not the call", () => {
     expect.stringContaining("the user got a refusal, but the request took effect in a race"),
   ]);
 });
+
+test("a step that a note names is not folded", () => {
+  const statements: StatementSketch[] = [
+    [0, "select 1 from tags for update", { transaction: 0, kind: "write", writes: [] }],
+    [1, "select 1 from tags for update", { transaction: 1, kind: "write", writes: [], endedAt: 900_000 }],
+    [0, "commit", { transaction: 0, kind: "commit", at: 800_000 }],
+    [0, "insert into tags values (1)", { at: 1_000_000 }],
+    [1, "insert into tags values (1)", { transaction: 1, at: 1_100_000 }],
+    [1, "commit", { transaction: 1, kind: "commit", at: 1_200_000 }],
+  ];
+  const rows = toldCauses(reportOfRoutes([{ ...TAG, statements }]))[0]?.lead.trace?.rows ?? [];
+  const waiting = rows.filter(({ isFolded, notes }) => !isFolded && notes?.some((note) => note.includes("only after")));
+  expect(waiting.map(({ notes }) => rows[Number(notes?.at(-1)?.split(" ").at(-1)) - 1]?.isFolded)).toEqual([undefined]);
+});

@@ -74,14 +74,17 @@ function rowsOf(
   const stepOf = (subject: Subject): string =>
     numbers.has(subject) ? `step ${numbers.get(subject)}` : "a step that is left out";
   const began = shown[0]?.invokedAt ?? 0;
+  const waits = entries.map((_, index) => awaitedBy(entries, index));
+  const named = new Set(entries.map((entry, index) => (folded.has(entry) ? undefined : waits[index])));
   return entries.map((entry, index) => {
+    const awaited = waits[index];
     const { notes: facts = [], ...row } = rowOf(entry, found, shown);
     const own = remarks.filter(({ about }) => about === subjectOf(entry));
     const [mark, ...marks] = own.flatMap(({ isMark, words }) => (isMark ? words(stepOf) : []));
     const notes = [
       ...marks,
       ...own.flatMap(({ isMark, words }) => (isMark ? [] : words(stepOf))),
-      ...waitOf(entries, index),
+      ...(awaited === undefined ? [] : [`its result comes only after step ${awaited + 1}`]),
       ...facts,
     ];
     return {
@@ -90,20 +93,20 @@ function rowsOf(
       ...(mark !== undefined && { mark }),
       ...(notes.length > 0 && { notes }),
       ...(entry.type === "deed" && found.isOfKey(entry.deed) && { isOfKey: true as const }),
-      ...(folded.has(entry) && { isFolded: true as const }),
+      ...(folded.has(entry) && !named.has(index) && { isFolded: true as const }),
     };
   });
 }
 
 /**
- * Adds a note if a write waited for a competing transaction or for a fault to end. Rows are ordered by start time,
- * which would hide the wait.
+ * The index of the entry that a write has waited for: the end of a competing transaction, or of a fault. Rows are
+ * ordered by start time, which would hide the wait.
  */
-function waitOf(entries: readonly Entry[], index: number): readonly string[] {
+function awaitedBy(entries: readonly Entry[], index: number): number | undefined {
   const entry = entries[index];
-  if (entry?.type !== "deed" || !isStatement(entry.deed) || entry.deed.step.kind !== "write") return [];
+  if (entry?.type !== "deed" || !isStatement(entry.deed) || entry.deed.step.kind !== "write") return undefined;
   const { endedAt, writes } = entry.deed.step;
-  if (endedAt === null || endedAt - entry.at < WAIT_MICROS_MIN) return [];
+  if (endedAt === null || endedAt - entry.at < WAIT_MICROS_MIN) return undefined;
   const isRival = ({ step }: Deed): boolean =>
     step.type === "statement" &&
     step.kind === "write" &&
@@ -116,7 +119,7 @@ function waitOf(entries: readonly Entry[], index: number): readonly string[] {
   const isEnd = (other: Entry): boolean =>
     other.type === "deed" ? ends.has(other.deed.step) : other.type === "healed";
   const last = entries.findLastIndex((other, place) => place > index && other.at < endedAt && isEnd(other));
-  return last < 0 ? [] : [`its result comes only after step ${last + 1}`];
+  return last < 0 ? undefined : last;
 }
 
 /** Maps attempt ids and operation markers to short labels such as `A2`. Skips markers that several operations share. */
