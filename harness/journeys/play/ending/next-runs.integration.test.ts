@@ -74,6 +74,7 @@ const OF_GIFTS = "--only each-write-refused --route /gifts";
 
 test.each([
   ["finishes the work passes", `for (const { key } of await jobs.sql("select key ${STALE}")) await finish(key)`, 0],
+  ["does the work in each run fails", `await jobs.sql("insert into gifts (amount) select 500 ${STALE}")`, 1],
   ["only erases the evidence fails", `await jobs.sql("delete from gifts; delete from idempotency_keys")`, 1],
 ])("after an error, a service whose timer %s", async (_, work, failures) => {
   const timer = `setInterval(() => (async () => { ${work} })().catch(() => {}), 3_600_000);`;

@@ -53,7 +53,9 @@ async function tryJobs(ending: Ending, jobs: readonly TimedJob[], last: TrialRev
   try {
     for (const job of jobs) {
       if (!(await hasWork(ending, job))) continue;
-      const review = await settledReview(ending);
+      let review = await settledReview(ending);
+      // A job that does not mark the work as done repeats it in its next run.
+      if (!isWrong(review) && (await hasWork(ending, job))) review = await settledReview(ending);
       if (!isWrong(review)) return review;
       await play.target.state.rewrite(() => before);
       await play.look();
