@@ -20,11 +20,16 @@ await pool.query(`select pg_advisory_xact_lock(1);
   create table if not exists moves (id serial primary key, invoice int references invoices, amount int);
   create table if not exists loans (id int primary key, worth int, rate int, repaid int default 0);
   create table if not exists items (id int primary key, price int);
+  create table if not exists bills (id int primary key, total int);
+  create table if not exists payments (id serial primary key, bill int references bills, amount int);
+  create table if not exists leases (id serial primary key, total int, status text, next_due timestamptz);
+  create table if not exists rents (id serial primary key, lease int references leases, amount int);
   create table if not exists vouchers (code text primary key, worth int);
   create table if not exists baskets (id serial primary key, customer text);
   create table if not exists discounts (id serial primary key, code text, customer text, amount int);
   insert into loans values (1, ${PRICE}, ${has("long") ? 100 : 800}) on conflict do nothing;
   insert into items values (1, 700) on conflict do nothing;
+  insert into bills values (1, 900) on conflict do nothing;
   insert into vouchers values ('SPRING', 500) on conflict do nothing`);
 
 const ROUTES: Readonly<Record<string, Route>> = {
@@ -65,6 +70,23 @@ const ROUTES: Readonly<Record<string, Route>> = {
     ),
   "/items/:id/buy": (sql, { id, amount }) =>
     sql("insert into moves (amount) select price * $2 from items where id = $1 returning id", id, amount),
+  async "/bills/:id/settle"(sql, { id }) {
+    const bill = await sql("select total from bills where id = $1 for update", id);
+    if (!bill || (!has("overpaid") && (await sql("select 1 from payments where bill = $1", id)))) return undefined;
+    return sql("insert into payments (bill, amount) values ($1, $2) returning id", id, bill["total"]);
+  },
+  "/leases": (sql) =>
+    sql("insert into leases (total, status, next_due) values (300, 'open', now() + interval '30 days') returning id"),
+  async "/leases/:id/rent"(sql, { id }) {
+    const due = await sql(
+      `update leases set next_due = next_due + interval '30 days',
+        status = case when (select sum(amount) from rents where lease = $1) + 100 >= total then 'paid' else status end
+        where id = $1 and (status = 'open' or $2) returning id`,
+      id,
+      has("overpaid"),
+    );
+    return due && sql("insert into rents (lease, amount) values ($1, 100) returning id", id);
+  },
   "/baskets": (sql, { user }) => sql("insert into baskets (customer) values ($1) returning id", user),
   async "/checkout"(sql, { user, code }) {
     const voucher = await sql("select worth from vouchers where code = $1 for update", code);

@@ -29,7 +29,7 @@ import { joinWalk, sequenceInWords } from "../../experiments/states/join-walk.ts
 import { lateStepOf } from "../../experiments/states/late-steps.ts";
 import { servesManyUses } from "../../experiments/states/many-uses.ts";
 import { noteUnplayedLines, noteUnreached } from "../../experiments/states/open-states.ts";
-import { partsNaming, secondBookingOf } from "../../experiments/states/second-bookings.ts";
+import { partsNaming, secondBookingsOf } from "../../experiments/states/second-bookings.ts";
 import type { Marks } from "../../experiments/states/state-graph.ts";
 import { swallowedIn } from "../../experiments/states/swallowed-steps.ts";
 import { ask, wrongPlayOf } from "../../experiments/unpromised.ts";
@@ -119,25 +119,26 @@ async function secondUse(route: JourneyRoute, explored: Explored, transition: Tr
   if (!isNatural(transition.to) || isAfterWait(transition.to)) return [];
   const forbidden = forbiddenBooking(route, explorer, transition);
   if (forbidden) return [{ explorer, transition, byDefault: "failure", bound: forbidden }];
-  const found = secondBookingOf(explorer, transition);
-  if (found === undefined) return [];
-  const { earlier, moves, words, answer } = found;
-  // If this route has no `secondUse` setting, use that of the earlier request's route.
-  // Releases up to 0.9.0 applied one setting to both routes, and existing target files may rely on that.
-  const setting = answerOf(route, "secondUse") ?? answerOf(route, "secondUse", earlier?.sent.route);
-  const isForbidden =
-    setting === "once"
-      ? !answer?.startsWith("once up to")
-      : answer !== undefined && isSameScope(request.scope, scopeOf(answer));
-  if (!isForbidden && (setting || request.scope || request.answer === "allowed")) return [];
-  if (await servesManyUses(explored, found)) return [];
-  const ofUser =
-    transition.step.way === "other" &&
-    earlier &&
-    `once per ${customerPartOf(earlier.sent, transition.sent)}, ${partsNaming(transition)}`;
-  const lenient = ofUser || (request.key === undefined ? "allowed" : "once per key");
-  const [bound, byDefault] = [withoutBooking(moves, words), isForbidden ? "failure" : "question"] as const;
-  return [{ explorer, transition, bound, byDefault, ...(answer && { answers: { strict: answer, lenient } }) }];
+  for (const found of secondBookingsOf(explorer, transition)) {
+    const { earlier, moves, words, answer } = found;
+    // If this route has no `secondUse` setting, use that of the earlier request's route.
+    // Releases up to 0.9.0 applied one setting to both routes, and existing target files may rely on that.
+    const setting = answerOf(route, "secondUse") ?? answerOf(route, "secondUse", earlier?.sent.route);
+    const isForbidden =
+      setting === "once"
+        ? !answer?.startsWith("once up to")
+        : answer !== undefined && isSameScope(request.scope, scopeOf(answer));
+    if (!isForbidden && (setting || request.scope || request.answer === "allowed")) return [];
+    if (await servesManyUses(explored, found)) continue;
+    const ofUser =
+      transition.step.way === "other" &&
+      earlier &&
+      `once per ${customerPartOf(earlier.sent, transition.sent)}, ${partsNaming(transition)}`;
+    const lenient = ofUser || (request.key === undefined ? "allowed" : "once per key");
+    const [bound, byDefault] = [withoutBooking(moves, words), isForbidden ? "failure" : "question"] as const;
+    return [{ explorer, transition, bound, byDefault, ...(answer && { answers: { strict: answer, lenient } }) }];
+  }
+  return [];
 }
 
 function lateSteps(route: JourneyRoute, { explorer, own }: Explored): readonly Suspect[] {

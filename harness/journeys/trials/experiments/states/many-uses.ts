@@ -51,7 +51,8 @@ async function isPrice(explorer: Explorer, { step: { action }, moves }: Transiti
     if (twice.some((one) => moves.some(({ site, amount }) => amount && one.site === site && one.amount === 2 * amount)))
       return true;
   }
-  if (action.object?.creator !== undefined) return false;
+  // A path may name a bill, and a service that lets one customer pay it twice lets others pay it too.
+  if (action.object?.creator !== undefined || ids.some(({ slot }) => slot.kind === "path")) return false;
   return (await explorer.take(earlier.to, stepOf(action, "other")))?.outcome === "books";
 }
 

@@ -42,11 +42,12 @@ export interface SecondBooking {
 /** Column names that suggest an amount owed. A match can make Idemproof ask the user, but never makes a route pass. */
 const OWED = /total|amount/i;
 
-export function secondBookingOf(explorer: Explorer, transition: Transition): SecondBooking | undefined {
-  if (transition.outcome !== "books" || transition.sent.isScheduled) return undefined;
+/** Lists each sign, because an experiment may excuse a repeat and leave its sum too high. */
+export function secondBookingsOf(explorer: Explorer, transition: Transition): readonly SecondBooking[] {
+  if (transition.outcome !== "books" || transition.sent.isScheduled) return [];
   const repeat = repeatIn(transition);
   const again = repeat && (afterFinish(explorer, transition, repeat) ?? ofOneFact(explorer, transition, repeat));
-  return again ?? beyondAmount(explorer, transition);
+  return [again, beyondAmount(explorer, transition)].flatMap((one) => one ?? []);
 }
 
 interface Repeat {

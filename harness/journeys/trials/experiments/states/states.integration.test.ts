@@ -96,6 +96,18 @@ test("experiments, and no ratio, tell instalments and prices from a second booki
   expect(endless.output).toContain("routes.POST /loans/:id/repay: once");
 });
 
+test("neither a new period nor another payer excuses a sum beyond the total", { timeout: 400_000 }, async () => {
+  const { run } = await project(`await post("/baskets", {}, "bob"); await post("/bills/1/settle");
+await post("/leases/" + (await post("/leases")).id + "/rent");`);
+  const flags = [...STATES, "--route", "/settle", "--route", "/rent"];
+  const correct = await run("", flags);
+  expect(correct.code, correct.output).toBe(0);
+  const overpaid = await run("overpaid", flags);
+  expect(overpaid.code, overpaid.output).toBe(3);
+  expect(overpaid.output).toContain("routes.POST /bills/:id/settle: once per :id");
+  expect(overpaid.output).toContain("routes.POST /leases/:id/rent: once up to leases.total");
+});
+
 test.each([
   ["adds no state", "", ["after pay", "after void", "after pay, void"]],
   ["that a payment needs is a state", "memo", expect.arrayContaining(["after memo", "after memo, pay"])],
