@@ -125,7 +125,7 @@ test("a sandboxed command reaches what the file allows", async () => {
 test("install runs outside the sandbox, and the output says so", async () => {
   const { done, stderr } = await migrated(() => ({ sandbox: true, install: `${process.execPath} migrate.cjs` }));
   expect(done).toEqual(ALL);
-  expect(stderr).toContain("It does not cover start.install");
+  expect(stderr).toContain("running start.install, outside the sandbox");
 });
 
 test("a file without the line runs as before, and its run proposes the line", async () => {
