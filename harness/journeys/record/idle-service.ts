@@ -31,7 +31,10 @@ export async function observeIdleService(target: RestorableTarget, traces: Trial
 }
 
 /** Watches the idle service to learn its polling. Returns the tables and columns that change without a request. */
-export async function observeIdle(target: RestorableTarget): Promise<readonly string[]> {
+export async function observeIdle(
+  target: RestorableTarget,
+  leastMs: number = OBSERVE_MS.least,
+): Promise<readonly string[]> {
   const sitesDuring = async (wait: () => Promise<unknown>): Promise<readonly string[]> => {
     const before = await target.state.checkpoint();
     await wait();
@@ -39,7 +42,7 @@ export async function observeIdle(target: RestorableTarget): Promise<readonly st
     return differencesBetween(changes, [], {}).map(siteOfDifference);
   };
   target.gate.isUnasked = true;
-  const early = await sitesDuring(() => sleep(OBSERVE_MS.least, undefined, { signal: target.service.signal }));
+  const early = await sitesDuring(() => sleep(leastMs, undefined, { signal: target.service.signal }));
   const isKnown = (): boolean => early.length === 0 && !target.polls.hasUnknownPeriod;
   const late = await sitesDuring(() => until(isKnown, OBSERVE_MS.most - OBSERVE_MS.least));
   target.gate.isUnasked = false;

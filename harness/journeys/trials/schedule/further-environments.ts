@@ -10,6 +10,7 @@ import type { RouteGroup } from "../../../model/run/route-group.ts";
 import { redacted } from "../../../model/target/secrets.ts";
 import { TrialTraces } from "../../../service/trace/trial-traces.ts";
 import type { JourneyContext } from "../../journey-context.ts";
+import { POLL_MS_MAX } from "../../play/background/polls.ts";
 import { RestorableTarget } from "../../play/service/restorable-target.ts";
 import { observeIdle } from "../../record/idle-service.ts";
 import type { JourneyRoute } from "../journey-route.ts";
@@ -147,7 +148,8 @@ export class FurtherEnvironments {
     const first = this.#first;
     await using target = await RestorableTarget.open(service);
     using traces = new TrialTraces(service);
-    await observeIdle(target);
+    // A clone has no recording in which a slow poll could show, so it watches for as long as a poll may pause.
+    await observeIdle(target, POLL_MS_MAX);
     traces.endIdleTime();
     const journey = new JourneyRun(service, target, first.name, first.file, first.agenda);
     first.agenda.progress?.addEnvironment(target, (one, only) => traces.addedTo(recordOf(journey, one, true, only)));
