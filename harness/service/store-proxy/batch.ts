@@ -1,5 +1,5 @@
 /** Splits and combines batches. A batch is several statements that a client sends in one message. */
-import { readStatement, type Statement, withoutTexts } from "./statement.ts";
+import { readStatement, type Statement, touched, withoutTexts } from "./statement.ts";
 
 export function statementsIn(sql: string): readonly string[] {
   const parts = withoutTexts(sql)
@@ -23,6 +23,9 @@ export function together(statements: readonly Statement[]): Statement {
     kind: decisive.kind,
     reads: all.flatMap(({ reads }) => reads),
     writes: all.flatMap(({ writes }) => writes),
+    onlyAddsTo: all
+      .flatMap(({ onlyAddsTo = [] }) => onlyAddsTo)
+      .filter((table) => all.every((one) => one.onlyAddsTo?.includes(table) || !touched(one).includes(table))),
     touchesAll: all.some(({ touchesAll }) => touchesAll),
     locks: all.some(({ locks }) => locks),
     calls: all.flatMap(({ calls = [] }) => calls),

@@ -1,4 +1,5 @@
 import { expect, test } from "vitest";
+import { postgresStatements } from "../stores/postgres/statements.ts";
 import { readStatement } from "./statement.ts";
 
 test.each([
@@ -23,6 +24,17 @@ test.each([
 ])("every table is found in %s", (sql, reads, writes) => {
   const kind = writes.length > 0 ? "write" : "read";
   expect(readStatement(sql)).toMatchObject({ kind, reads, writes, touchesAll: false });
+});
+
+test.each([
+  ["insert into log values (1)", ["log"]],
+  ["insert into orders select * from log", ["orders"]],
+  ["insert into log select max(x) from log", []],
+  ["with a as (update orders set x = 1) insert into log values (1)", ["log"]],
+  ["merge into log using a on true when matched then delete", []],
+])("%s only adds to %j", (sql, onlyAddsTo) => {
+  expect(readStatement(sql)).toMatchObject({ onlyAddsTo });
+  expect(postgresStatements(sql)[0]?.statement).toMatchObject({ onlyAddsTo });
 });
 
 test("a table with its schema and without it can be one table", () => {

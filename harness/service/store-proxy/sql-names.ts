@@ -7,6 +7,8 @@
 export interface SqlNames {
   readonly reads: readonly string[];
   readonly writes: readonly string[];
+  /** The tables of `writes` in which it looks for rows to change or delete. */
+  readonly updates: readonly string[];
   readonly calls: readonly string[];
   /**
    * The names that `with` defines. They are also in `reads`, because a subquery can have the same name as the table
@@ -44,7 +46,7 @@ const KEYWORDS = new Set(
 
 export function sqlNames(text: string): SqlNames {
   const tokens = text.match(TOKEN) ?? [];
-  const names: Record<keyof SqlNames, string[]> = { reads: [], writes: [], calls: [], subqueries: [] };
+  const names: Record<keyof SqlNames, string[]> = { reads: [], writes: [], updates: [], calls: [], subqueries: [] };
   const outer: Level[] = [];
   let level: Level = { isQuery: false, list: null, next: null };
   for (const [at, token] of tokens.entries()) {
@@ -57,6 +59,7 @@ export function sqlNames(text: string): SqlNames {
     } else if (token === ")") level = outer.pop() ?? level;
     else if (next !== null && NAME.test(token) && !QUERY.test(token)) {
       names[next === "reads" && tokens[at + 1] === "(" ? "calls" : next].push(token);
+      if (next === "writes" && (tokens[at - 1] !== "into" || tokens[at - 2] === "merge")) names.updates.push(token);
     } else if (definesSubquery(tokens, at)) names.subqueries.push(token);
     else if (isCall(tokens, at, level)) names.calls.push(token);
     else followClause(tokens, at, level);

@@ -19,6 +19,8 @@ export interface Statement {
   readonly kind: StatementKind;
   readonly reads: readonly string[];
   readonly writes: readonly string[];
+  /** The tables of `writes` that it inserts into, and does not search. */
+  readonly onlyAddsTo?: readonly string[];
   /** Whether the statement has a function call or syntax whose effect is unknown. */
   readonly touchesAll: boolean;
   /**
@@ -101,11 +103,13 @@ export function statementOf(
   { isUnderstood, takesLocks }: { readonly isUnderstood: boolean; readonly takesLocks: boolean },
 ): Statement {
   const [reads, writes] = [withoutSchemas(names.reads), withoutSchemas(names.writes)];
+  const searched = withoutSchemas([...names.reads, ...names.updates]);
+  const onlyAddsTo = writes.filter((table) => !searched.includes(table));
   const calls = withoutSchemas(names.calls.filter((name) => !isPlainFunction(name)));
   const touchesAll = !isUnderstood || calls.length > 0;
   const locks = writes.length > 0 || touchesAll || takesLocks;
   if (!locks && readsNoData(names)) return { ...NOTHING, text };
-  return { text, kind: locks ? "write" : "read", reads, writes, touchesAll, locks, calls };
+  return { text, kind: locks ? "write" : "read", reads, writes, onlyAddsTo, touchesAll, locks, calls };
 }
 
 /** Removes schemas, because the session's search path can make `keys` and `app.keys` the same table. */

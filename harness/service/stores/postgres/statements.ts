@@ -99,7 +99,15 @@ function read(sql: string, text: string): Omit<SqlStatement, "sql"> {
   const [type = ""] = Object.keys(node);
   const kind = SETTINGS.has(type) ? "none" : transactionKindOf(node);
   if (kind !== undefined) return { type, statement: { ...NOTHING, text, kind } };
-  const found: Found = { reads: [], writes: [], calls: [], subqueries: [], takesLocks: false, createsTable: false };
+  const found: Found = {
+    reads: [],
+    writes: [],
+    updates: [],
+    calls: [],
+    subqueries: [],
+    takesLocks: false,
+    createsTable: false,
+  };
   collect(node, found);
   const isUnderstood = DATA_STATEMENTS.includes(type) && !found.createsTable;
   return { type, statement: statementOf(text, found, { isUnderstood, takesLocks: found.takesLocks }) };
@@ -137,6 +145,7 @@ interface Named {
 }
 
 function note(name: string, node: Named, found: Found): void {
+  if (CHANGES.includes(name) && name !== "InsertStmt") found.updates.push(tableOf(node.relation ?? {}));
   if (name === "RangeVar") found.reads.push(tableOf(node));
   else if (CHANGES.includes(name)) found.writes.push(tableOf(node.relation ?? {}));
   else if (name === "CommonTableExpr") found.subqueries.push(node.ctename?.toLowerCase() ?? "");
