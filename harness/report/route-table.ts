@@ -114,6 +114,11 @@ export function joinedRoutes(rows: readonly ReportedRoute[]): ReportedRoute[] {
     const others = Object.entries(worst).filter(([field]) => !LISTS.some((one) => one === field));
     const key = same.flatMap((one) => (one.key ? [["key", one.key]] : [])).slice(0, 1);
     const cells = joinedCells(same.flatMap((one) => one.cells ?? []));
-    return Object.fromEntries([...others, ...key, ...lists, ...(cells.length > 0 ? [["cells", cells]] : [])]);
+    const leftMs = same.reduce((sum, one) => sum + (one.leftMs ?? 0), 0);
+    return {
+      ...Object.fromEntries([...others, ...key, ...lists]),
+      ...(cells.length > 0 && { cells }),
+      ...(leftMs > 0 && { leftMs }),
+    };
   });
 }

@@ -34,6 +34,7 @@ import { followsFromRace } from "../../report/same-race.ts";
 import { type CertainFrom, certainFrom } from "./certain-violations.ts";
 import type { RunWatch } from "./journey-engine.ts";
 import { RecordSoFar } from "./record-so-far.ts";
+import { SCRIPT_SHARE } from "./script-limits.ts";
 
 /**
  * Reading and judging take at most this share of the run's time. Beyond it, a finished scenario waits for the next
@@ -46,6 +47,8 @@ const LINES_MAX = 5;
 const WAIT_MS_MAX = 5_000;
 /** The time that a run with `--budget` keeps for trying the script of a failed route. */
 const SCRIPT_MS = 6_000;
+/** The share of `--budget` that `--against` keeps for comparing failures with the merge base. */
+const BASE_SHARE = 0.15;
 
 export interface WatchChoices {
   readonly bail: boolean;
@@ -89,9 +92,9 @@ export class FailureWatch implements RunWatch {
     return this.#choices.bail ? this.#bail.signal : undefined;
   }
 
-  get reservedMs(): number {
-    if (this.#choices.hasBase) return this.#failed.size > 0 ? Infinity : 0;
-    return this.#choices.triesScripts ? SCRIPT_MS * this.#scripted.size : 0;
+  reservedMs(budgetMs: number): number {
+    if (this.#choices.hasBase) return this.#failed.size > 0 ? BASE_SHARE * budgetMs : 0;
+    return this.#choices.triesScripts ? Math.min(SCRIPT_MS * this.#scripted.size, SCRIPT_SHARE * budgetMs) : 0;
   }
 
   readonly onEvent = (event: Event): void => {

@@ -58,7 +58,7 @@ export class JourneyEngine {
   ): Promise<void> {
     if (scenario === undefined) return;
     const endsAt = size.scenariosUntil;
-    const budget = new Budget(endsAt, watch?.bail, () => watch?.reservedMs ?? 0);
+    const budget = new Budget(endsAt, watch);
     const runUntil = async (signal: AbortSignal): Promise<void> => {
       const stage = await withLinks({ ...first, signal }, progress).catch((error: unknown) => {
         skip(first, scenario, ENDED_EARLY);

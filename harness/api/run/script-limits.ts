@@ -10,6 +10,8 @@ import { excerpt } from "../../model/target/operation.ts";
  * attempts. A script usually takes a second or two, so the limits matter only if the service is slow or hangs.
  */
 const TIME_MAX_MS = { draft: 40_000, all: 120_000, inVain: 30_000 };
+/** The largest share of `--budget` that scripts get. A script changes no verdict, so trials get the rest. */
+export const SCRIPT_SHARE = 0.1;
 const DRAFTS_MAX = 5;
 const NO_TIME: Flaw = { text: "the run had no time left to try one", isFinal: true };
 const GAVE_UP: Flaw = {
@@ -47,9 +49,9 @@ export class ScriptLimits {
   /** How much more time may be spent on scripts that do not reproduce their failure. Only `--quick` limits this. */
   #patienceMs: number;
 
-  /** `until` is the deadline for testing all reproduction scripts, as a `performance.now()` value. */
-  constructor(until: number, isQuick: boolean) {
-    this.#endsAt = Math.min(until, performance.now() + TIME_MAX_MS.all);
+  /** The run's budget began at `from`, and ends at `until`. Both are `performance.now()` values. */
+  constructor({ from, until }: { readonly from: number; readonly until: number }, isQuick: boolean) {
+    this.#endsAt = Math.min(until, performance.now() + Math.min(TIME_MAX_MS.all, SCRIPT_SHARE * (until - from)));
     this.#patienceMs = isQuick ? TIME_MAX_MS.inVain : Infinity;
   }
 

@@ -6,12 +6,17 @@ import type { Stage } from "./stage.ts";
 
 /** Time reserved after the last scenario to read the ground truth, stop the target, and write the reports. */
 export const WIND_DOWN_MS = 1_500;
-/** The largest share of the time that work after the last scenario may reserve. */
-const RESERVED_SHARE_MAX = 0.15;
 const LOOK_EVERY_MS = 50;
 
 const NO_TIME = { skip: "left out, because the time of --budget was over", kind: "no-time" } as const;
 const BAILED = { skip: "left out, because --bail ended the run at its first failure", kind: "bail" } as const;
+
+export interface BudgetWatch {
+  /** Aborts when a failure ends the run. Absent without `--bail`. */
+  readonly bail?: AbortSignal | undefined;
+  /** The part of a budget that the failures so far need after the last scenario. */
+  reservedMs?(budgetMs: number): number;
+}
 
 export class Budget {
   readonly #endsAt: number;
@@ -20,13 +25,13 @@ export class Budget {
   #restartMs = 0;
   #skip: Required<Skip> = NO_TIME;
 
-  /** `endsAt` is the deadline, as a `performance.now` time. `bail` is aborted when a failure ends the run. */
-  constructor(endsAt = Infinity, bail?: AbortSignal, reservedMs = (): number => 0) {
-    const most = RESERVED_SHARE_MAX * (endsAt - performance.now());
+  /** `endsAt` is the deadline, as a `performance.now` time. */
+  constructor(endsAt = Infinity, watch?: BudgetWatch) {
+    const budgetMs = Math.max(0, endsAt - performance.now());
     this.#endsAt = endsAt;
-    this.#reservedMs = () => Math.max(0, Math.min(reservedMs(), most));
+    this.#reservedMs = () => watch?.reservedMs?.(budgetMs) ?? 0;
     if (endsAt !== Infinity) this.#look();
-    bail?.addEventListener("abort", () => {
+    watch?.bail?.addEventListener("abort", () => {
       if (!this.signal.aborted) this.#skip = BAILED;
       this.#spent.abort();
     });

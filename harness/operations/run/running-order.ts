@@ -10,7 +10,7 @@ import { STORE_LOSSES } from "../../model/run/fault-nature.ts";
 import type { Progress } from "../../model/run/progress.ts";
 import type { Plan, Scenario } from "../../model/run/scenario.ts";
 import type { SkipKind } from "../../model/run/skip-kind.ts";
-import { Budget, harmRankOf } from "./budget.ts";
+import { Budget, type BudgetWatch, harmRankOf } from "./budget.ts";
 import { failedRestart } from "./failed-restart.ts";
 import { byYield, FaultyQueue, rankOf, rankOfWork, roleWithJobs, type Turn, urgencyOf } from "./faulty-queue.ts";
 import { planContextOf, type RunSize } from "./plan-context.ts";
@@ -30,11 +30,7 @@ import { WorkLesson } from "./work/work-lesson.ts";
 export type Stages = readonly [Stage, ...Stage[]];
 
 /** An observer that is notified as scenarios end, and can stop the run early. */
-export interface ScenarioWatch {
-  /** Aborts when a failure ends the run. Absent without `--bail`. */
-  readonly bail?: AbortSignal | undefined;
-  /** The time that the failures so far need after the last scenario. */
-  readonly reservedMs?: number;
+export interface ScenarioWatch extends BudgetWatch {
   /** Called when a scenario has ended. The next scenario in its lane waits for this call. */
   after(stage: Stage): Promise<void>;
   /** Returns functions that judge groups of related requests while their scenario is still running. */
@@ -76,7 +72,7 @@ export async function runAll(
   const size = sizeFor(scenarios, given);
   for (const { background, timeoutMs } of stages) background.fit(size.takesTurns ?? false, timeoutMs);
   const waiting = new Set(scenarios.filter(isOwn));
-  const budget = new Budget(size.scenariosUntil, watch?.bail, () => watch?.reservedMs ?? 0);
+  const budget = new Budget(size.scenariosUntil, watch);
   try {
     await runWaiting(stages, waiting, { size, budget, progress, watch });
   } finally {

@@ -175,6 +175,14 @@ test("a tick of another row covers a cell of operations, but never an open candi
   expect(stateBesideTick({ ...ONE_USER, candidates: [openCandidate("other users", "one user")] })).toBe("limit");
 });
 
+test("the time that a route has left is the sum of all its requests", () => {
+  const rows = [30_000, undefined, 40_000].map((leftMs) => ({
+    ...routeWith("POST /a", {}),
+    ...(leftMs && { leftMs }),
+  }));
+  expect(joinedRoutes(rows)).toMatchObject([{ leftMs: 70_000 }]);
+});
+
 test("a route that was not tested at all has its reason in place of its cells", () => {
   const report = reportOfRoutes([PAY, { route: "PUT /cart", notTested: "a clean play got 401" }]);
   const cells = SITUATION_IDS.map(
