@@ -16,6 +16,15 @@ test.each<[string, boolean, Record<string, string>]>([
   ["TOOL_SCHEMA", true, { "package/index.js": "env.TOOL_SCHEMA" }],
   ["FOO", true, { "package/index.js": "use(env.FOO)" }],
   ["FOO", false, { "package/index.js": "use(env.FOOTER)" }],
+  ["USER_ID", false, { "used.sql": "create table carts (user_id int)" }],
+  ["USER_ID", true, { "used.sql": "insert into carts values (${USER_ID})" }],
+  ["OWNER", true, { "used.sql": "\\getenv name OWNER" }],
+  ["LAST", false, { "used.sql": "order by id NULLS LAST", "used.py": "# the last step\nrows.last()" }],
+  ["LAST", true, { "used.py": "class S(BaseSettings):\n  last: int" }],
+  ["LAST", false, { "package/lexer.py": "WORDS = ('FIRST', 'LAST')\nPlace.LAST\n" }],
+  ["LAST", true, { "package/tool.py": 'os.environ.get("LAST")' }],
+  ["LAST", true, { "package/tool.js": "const {\n  LAST,\n  FIRST = 1,\n} = process.env;" }],
+  ["LAST", true, { "package/tool": "\0FIRST\0LAST\0" }],
   ["PGOPTIONS", true, {}],
 ])("a change of %s renews the migration: %s, with %j", async (name, isRead, texts) => {
   const root = await temporaryFiles(texts);

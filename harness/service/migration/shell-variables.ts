@@ -33,6 +33,12 @@ const OF_RUNTIMES =
   /^(PATH|HOME|TZ|LANG|CLASSPATH)$|^(PG|PYTHON|RUBY)|_(ENV|OPTS|OPTIONS)$|^(LC|LD|DYLD|NODE|JAVA|DOTNET|ASPNETCORE|BUNDLE|DB|DATABASE|MYSQL|SPRING|QUARKUS|MICRONAUT|FLYWAY|LIQUIBASE|DJANGO|FLASK|RAILS|RACK|APP|PRISMA)_/;
 const COMPRESSED = /\.(jar|war|zip|pex|pyz|phar)$/;
 const SOURCE = /\.(java|kts?|scala|go|rs|cs|py|php|properties|ya?ml|toml|conf|xml|sql)$/;
+/** SQL can read a variable only through a placeholder, or a command of `psql`. Its other words are names of columns. */
+const VARIABLE_IN_SQL = /\$\{?[a-z_][\w.:-]*|\\(getenv|set|!) .*/gi;
+/** A name such as `LAST` is also a common word, which most large texts contain. */
+const ONE_WORD = /^[a-z\d]+$/i;
+/** The letters up to which a name may occur inside other words by chance. */
+const SHORT_NAME = 5;
 /** Lock files are not searched. They list thousands of words and read no variable. */
 const LOCK_FILE = /lock(\.json|\.yaml)?$|\/go\.sum$/;
 
@@ -65,21 +71,22 @@ export function changedVariable(
 }
 
 function namedInProject(names: readonly string[], { settings, files, project }: MigrationCode): string | undefined {
-  const used = files.filter((path) => !LOCK_FILE.test(path)).map(bytesOf);
+  const used = files.filter((path) => !LOCK_FILE.test(path)).map(codeOf);
   const programs = used.filter((bytes) => bytes.includes(0));
-  const sources = programs.length === 0 ? [] : project.filter((path) => SOURCE.test(path)).map(bytesOf);
+  const sources = programs.length === 0 ? [] : project.filter((path) => SOURCE.test(path)).map(codeOf);
   const text = [settings, ...used.filter((bytes) => !programs.includes(bytes)), ...sources].join("\n");
   return names.find((name) => isSpelled(name, text) || programs.some((bytes) => bytes.includes(name)));
 }
 
 /**
  * Whether the text mentions the variable in any form. For `SHOP_SEED_SIZE`, that includes `shop.seed-size`,
- * `shopSeedSize`, the prefix "SHOP_", and `seed_size` in a section `shop`.
+ * `shopSeedSize`, the prefix "SHOP_", and `seed_size` in a section `shop`. One word in another case counts only as a key.
  */
 function isSpelled(name: string, text: string): boolean {
   const words = name.split(/[\W_]+/).filter(Boolean);
   const has = (pattern: string, flags = "im"): boolean => new RegExp(pattern, flags).test(text);
   const joined = (some: readonly string[]): string => some.join("[_.:-]{0,2}");
+  if (ONE_WORD.test(name)) return has(`\\b${name}\\b`, "") || has(`(^[ \\t]*|["'\`]|\\$\\{?)${name}\\b`);
   if (has(`\\b_*${joined(words)}\\b`)) return true;
   return words.slice(1).some((_, index) => {
     const [head, tail] = [joined(words.slice(0, index + 1)), words.slice(index + 1)];
@@ -95,7 +102,7 @@ function namedInTrees(names: readonly string[], trees: readonly string[]): strin
       // A jar is compressed and cannot be searched, so assume that it reads the variable.
       if (path.endsWith(".jar")) return names[0];
       if (/\.(map|d\.ts)$/.test(path)) continue;
-      const bytes = bytesOf(path);
+      const bytes = codeOf(path);
       const found = names.find((name) => hasName(bytes, name));
       if (found !== undefined) return found;
     }
@@ -104,16 +111,19 @@ function namedInTrees(names: readonly string[], trees: readonly string[]): strin
 }
 
 /**
- * A short name must stand alone, because it can occur inside other words. A longer name counts anywhere, because
- * compilers may join strings.
+ * In the source of a package, one word counts only where it is read from the environment. In a compiled program, a
+ * short name must stand alone, but a longer one counts anywhere, because compilers may join strings.
  */
 function hasName(bytes: Buffer, name: string): boolean {
   if (!bytes.includes(name)) return false;
-  return (
-    !/^[a-z\d]{1,5}$/i.test(name) || new RegExp(`[\\0"'\`.$\{]${name}[\\0"'\`\\s,;:)}]`).test(bytes.toString("latin1"))
-  );
+  if (!ONE_WORD.test(name)) return true;
+  const has = (pattern: string): boolean => new RegExp(pattern).test(bytes.toString("latin1"));
+  if (bytes.includes(0)) return name.length > SHORT_NAME || has(`[\\0"'\`.$\{]${name}[\\0"'\`\\s,;:)}]`);
+  return has(`(\\$\\{?|(env|Env|ENV).{0,40}\\s*["'\`]?\\b)${name}\\b|\\b${name}\\b[^{}]{0,500}\\}\\s*=.{0,20}env`);
 }
 
-function bytesOf(path: string): Buffer {
-  return orElse(() => statSync(path).isFile(), false) ? readFileSync(path) : Buffer.alloc(0);
+/** The part of a file that may name a variable. */
+function codeOf(path: string): Buffer {
+  const bytes = orElse(() => statSync(path).isFile(), false) ? readFileSync(path) : Buffer.alloc(0);
+  return path.endsWith(".sql") ? Buffer.from(bytes.toString().match(VARIABLE_IN_SQL)?.join("\n") ?? "") : bytes;
 }
