@@ -32,6 +32,8 @@ type Options = Omit<EnvironmentsOptions, "size">;
 
 export class StartedService implements AsyncDisposable {
   readonly upAt = performance.now();
+  /** Whether the test had to be recorded again with the ids that the database gives by default. */
+  needsFixedIds = false;
   readonly #target: Target;
   readonly #options: Options;
   readonly #environments: Environments;
@@ -76,7 +78,10 @@ export class StartedService implements AsyncDisposable {
         name,
         fixedIds: journey.fixedIds,
         record: () => recordTest(stage, target, name, journey, "short", progress.step),
-        onFallback: progress.step,
+        onFallback: (text) => {
+          this.needsFixedIds = true;
+          progress.step(text);
+        },
       }),
     );
     return recorded?.exchanges ?? [];

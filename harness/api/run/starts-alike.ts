@@ -18,7 +18,7 @@ function decisivePartOf(file: TargetFile): unknown {
     start: without(start, ["install", "built", "ready", "readyStatus", "readyMs"]),
     journeys: Object.entries(journeys).map(([name, one]) => [
       name,
-      without(one, ["snapshot", "saved", "routes", "logs", "states"]),
+      without(one, ["snapshot", "fixedIds", "saved", "routes", "logs", "states"]),
     ]),
     tables: { on: tables?.on, isWatched: tables?.watch !== false, ignore: rulesOf(file).ignore },
   };

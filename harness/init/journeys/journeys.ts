@@ -22,7 +22,7 @@ import { singleStart } from "../start/single-start.ts";
 import { NOTHING_SEEN, type Summary } from "../summary.ts";
 import { withGuessedCall } from "./guessed-call.ts";
 import { jobProposals } from "./job-commands.ts";
-import { initSnapshots, withSnapshotNames } from "./snapshots.ts";
+import { initSnapshots, withFixedIds, withSnapshotNames } from "./snapshots.ts";
 import { provedEitherWay, withLikelyKind } from "./suites.ts";
 import { type Look, type Proof, provedForRun } from "./test-for-run.ts";
 import { runTest } from "./test-run.ts";
@@ -65,8 +65,10 @@ export async function initJourneys(
     await saveSnapshots(journeyTarget(proof.given), [], "some");
     handOver.lacksSnapshots = true;
   }
-  const survey = handOver ? { notes: [] } : await initSnapshots(text, proof.given, session.options, tookMs);
-  await output.save(text);
+  const { fixedIds = [], ...survey } = handOver
+    ? { notes: [], fixedIds: handOver.started?.needsFixedIds ? journeys : [] }
+    : await initSnapshots(text, proof.given, session.options, tookMs);
+  await output.save(textOf(withFixedIds(withSnapshotNames(proof.given), fixedIds)));
   return { ...NOTHING_SEEN, file: output.path, journeys, requests, ...survey, notes: [...notes, ...survey.notes] };
 }
 

@@ -21,7 +21,10 @@ import { journeyTarget } from "../proposal/draft.ts";
 import type { Given } from "../proposal/proposal.ts";
 import type { Summary } from "../summary.ts";
 
-type Survey = Pick<Summary, "notes" | "refusal" | "advice" | "lacksSnapshots">;
+interface Survey extends Pick<Summary, "notes" | "refusal" | "advice" | "lacksSnapshots"> {
+  /** The journeys whose tests need the ids that the database gives by default. */
+  readonly fixedIds?: readonly string[];
+}
 
 /**
  * If the user's test takes longer than this, `init` does not fill the snapshot files, which record how each route
@@ -40,6 +43,12 @@ export function withSnapshotNames(given: Given): Given {
     valueIn(given.own, ["journeys", name]) ? one : { ...mapIn(one, []), snapshot: snapshotNameOf(name, {}) },
   ]);
   return { ...given, journeys: Object.fromEntries(journeys) };
+}
+
+/** Adds `fixedIds` to the named journeys, so that later runs record their tests only once. */
+export function withFixedIds(given: Given, names: readonly string[]): Given {
+  const journeys = names.map((name) => [name, { ...mapIn(given.journeys, [name]), fixedIds: true }]);
+  return { ...given, journeys: { ...given.journeys, ...Object.fromEntries(journeys) } };
 }
 
 /**
@@ -67,7 +76,9 @@ export async function initSnapshots(text: string, given: Given, options: InitOpt
     if (late.aborted && !hasAllRepeats) return await giveUp();
     const saved = await saveSnapshots(target, groups, "all", judgement.history.routeList);
     const notes = [...new Set(groups.flatMap(notesOf)), ...saved];
-    if (groups.some(({ facts }) => facts.repeat !== undefined || facts.notTested === undefined)) return { notes };
+    const fixedIds = groups.flatMap(({ facts }) => (facts.needsFixedIds ? facts.journey : []));
+    if (groups.some(({ facts }) => facts.repeat !== undefined || facts.notTested === undefined))
+      return { notes, fixedIds };
     const [first] = groups;
     if (first !== undefined) return refused(notes, `${first.facts.route}: ${first.facts.notTested}`);
     return refused(

@@ -138,6 +138,8 @@ export interface RouteFacts {
   readonly dueAfter?: string;
   /** The source location that a duplicate executes again. Set if the report asks the user whether that is intended. */
   readonly source?: Source;
+  /** The test had to be recorded again with the ids that the database gives by default. `init` saves that. */
+  readonly needsFixedIds?: true;
   /** Why the route was not tested, or not completely. */
   readonly notTested?: string;
   /** The route lacks some trials only because the run ended first. */

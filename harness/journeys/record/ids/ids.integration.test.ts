@@ -2,6 +2,7 @@
 import { readFile, symlink } from "node:fs/promises";
 import { join } from "node:path";
 import { expect, test } from "vitest";
+import { parse } from "yaml";
 import { idemproof } from "../../../dev/testing/command.ts";
 import { studioTarget } from "../../../dev/testing/studio-target.ts";
 import { temporaryFiles } from "../../../dev/testing/temporary-files.ts";
@@ -44,10 +45,7 @@ createServer(async ({ method, headers }, response) => {
   response.writeHead(isDone ? 200 : 503).end("{}");
 }).listen(process.env.PORT, "127.0.0.1");`;
 
-test.for([
-  ["ignores its key fails, although spread ids give two rows one number", "ignored", 4, 1],
-  ["uses its key passes, and its short and falling sequences never collide", "used", 8, 0],
-] as const)("a route that %s", { timeout: 200_000 }, async ([, KEYS, digits, expected]) => {
+async function ticketsProject(KEYS: string, digits: number): Promise<string> {
   const env = { PORT: "${port}", DATABASE_URL: "${postgres}", KEYS };
   const migrate = "idemproof_sql '${postgres}' schema.sql";
   const directory = await temporaryFiles({
@@ -66,10 +64,25 @@ test.for([
       { method: "POST", headers: { "idempotency-key": crypto.randomUUID() } });`,
   });
   await symlink(join(import.meta.dirname, "../../../../../node_modules"), join(directory, "node_modules"));
+  return directory;
+}
+
+test.for([
+  ["ignores its key fails, although spread ids give two rows one number", "ignored", 4, 1],
+  ["uses its key passes, and its short and falling sequences never collide", "used", 8, 0],
+] as const)("a route that %s", { timeout: 200_000 }, async ([, KEYS, digits, expected]) => {
+  const directory = await ticketsProject(KEYS, digits);
   const run = "run target.yaml --quick --verbose --no-minimise --only retry-after-answer";
   const { code, stdout, stderr } = await idemproof(run.split(" "), { directory });
   expect([code, stderr.includes("collide in the unique column tickets.number")], stdout + stderr).toEqual([
     expected,
     digits === 4,
   ]);
+});
+
+test.for(["init", "init --run --bail"])("%s saves that a test needs fixed ids", { timeout: 200_000 }, async (words) => {
+  const directory = await ticketsProject("ignored", 4);
+  const { stdout, stderr } = await idemproof(`${words} target.yaml --yes`.split(" "), { directory });
+  const { journeys } = parse(await readFile(join(directory, "target.yaml"), "utf8"));
+  expect(journeys.smoke.fixedIds, stdout + stderr).toBe(true);
 });

@@ -59,6 +59,8 @@ export class JourneyRun {
   hasNamedRoutes = false;
   /** Tracks the routes of an in-process test suite that could not be tested. Undefined for other kinds of recordings. */
   gaps: SuiteGaps | undefined;
+  /** Whether the test had to be recorded again with the ids that the database gives by default. */
+  needsFixedIds = false;
   /** Receives the requests of the first recording, before any of them is chosen. */
   onRequests: ((all: readonly JourneyRequest[]) => Promise<void>) | undefined;
   /** The routes that have had their baselines, keyed by name, in the order of the recording. */
@@ -302,6 +304,7 @@ export class JourneyRun {
       record: () => recordTest(service, target, name, file, this.#pauses),
       onFallback: async (text) => {
         this.#fixedIds = true;
+        this.needsFixedIds = true;
         service.trialWatch?.tell(text);
         if (this.#recorded === undefined) await service.running.lineHook?.coverage?.enter("start");
       },

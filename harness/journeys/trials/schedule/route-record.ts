@@ -95,6 +95,7 @@ export function recordOf(
         dueAfter: `${route.request.dueAfter.words} after ${[route.request.dueAfter.request, ...route.request.dueAfter.steps].join(", then ")}`,
       }),
       ...(key && { key }),
+      ...(journey.needsFixedIds && { needsFixedIds: true }),
       ...(run.name === first &&
         target.routesInCode &&
         journey.gaps && { suiteGaps: journey.gaps.ofRoutesBeside(tested) }),
