@@ -312,6 +312,9 @@ async function startTarget(
       for (const replica of replicas) replica.useReadyOf(found);
     },
     cpuMs: (replica = 0) => (stack === null ? cpuMsOfGroup((replicas[replica] ?? replicas[0]).process.pid) : null),
+    ...(stack === null && {
+      groups: () => [...replicas, ...beside.map(({ supervised }) => supervised)].map(({ process }) => process.pid),
+    }),
     ended: () => endedReplica(replicas) ?? endedReplica(baseline),
   };
 }

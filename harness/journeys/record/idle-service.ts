@@ -1,5 +1,4 @@
 /** What a run learns from the service before its first request. */
-import { setTimeout as sleep } from "node:timers/promises";
 import { differencesBetween, siteOfDifference } from "../../model/run/state-changes.ts";
 import type { TrialTraces } from "../../service/trace/trial-traces.ts";
 import { until } from "../../service/until.ts";
@@ -42,9 +41,10 @@ export async function observeIdle(
     return differencesBetween(changes, [], {}).map(siteOfDifference);
   };
   target.gate.isUnasked = true;
-  const early = await sitesDuring(() => sleep(leastMs, undefined, { signal: target.service.signal }));
+  const early = await sitesDuring(() => target.waits.pass(leastMs));
   const isKnown = (): boolean => early.length === 0 && !target.polls.hasUnknownPeriod;
   const late = await sitesDuring(() => until(isKnown, OBSERVE_MS.most - OBSERVE_MS.least));
+  await target.clock.learnPolls();
   target.gate.isUnasked = false;
   const { storeProxies, workers } = target.service.running;
   for (const proxy of [...storeProxies, ...(workers?.all.map((one) => one.proxy) ?? [])]) proxy?.ofStart.end();

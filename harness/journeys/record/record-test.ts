@@ -176,6 +176,9 @@ export async function recordTest(
     failure.hasRequests = exchanges.length > 0;
     throw failure;
   }
+  const [first, last] = [exchanges[0], exchanges.at(-1)];
+  const rows = first && last ? changedRows(first.before, last.settled) : [];
+  target.gate.keepsRealTime = rows.some(({ place, after }) => after && target.polls.timedTables.includes(place));
   await target.waits.settle(Math.max(END_TIMES * PAUSES_MS.short, PAUSES_MS[pauses]), POLL_MS_MAX);
   await endFileWatch?.();
   for (const queue of seenQueues(exchanges)) target.noise.varying[queue] = "write";
@@ -249,6 +252,8 @@ export function withCheckpoints(
     const mayWork = pauseMs > 0 && (request.method !== "GET" || changedRows(before, responded).length > 0);
     if (mayWork) {
       const quietMs = prompt.has(route) || target.promptRoutes.get(route) ? QUIET_MS : pauseMs;
+      // The recording must show a job that becomes due a moment later. An early poll would miss it.
+      gate.keepsRealTime = target.waits.hasTimedRow;
       if (target.jobs.isKnown) await target.waits.drain(quietMs);
       await target.waits.settle(quietMs, POLL_MS_MAX);
       gate.job.noteEnd();

@@ -169,6 +169,7 @@ export class LineHook implements Disposable {
         coverage: this.coverage?.folder,
         newCalls: this.#watchedCalls && this.#callsFolder,
         timers: name === "" ? undefined : this.timers.folder,
+        hasClock: !process.env["IDEMPROOF_NO_CLOCK"],
         routes: sender?.replica === undefined ? undefined : this.routers.folder,
       }),
       NODE_OPTIONS: `${env["NODE_OPTIONS"] ?? ""} ${preload}`.trim(),

@@ -42,6 +42,13 @@ export function treeOf(group: number): readonly number[] {
   return withDescendants(membersOf(group).map(Number));
 }
 
+/** The processes of `treeOf`, without zombies, and without the shells that only wait for their children. */
+export function workingMembersOf(group: number): readonly number[] {
+  const tree = treeOf(group).filter((pid) => statOf(String(pid))[0] !== "Z");
+  const parents = tree.map((pid) => Number(statOf(String(pid))[1]));
+  return tree.filter((pid) => !(parents.includes(pid) && /^(ba|da|a|z)?sh$/m.test(fileText(`/proc/${pid}/comm`))));
+}
+
 function withDescendants(pids: readonly number[]): readonly number[] {
   const children = childrenByParent();
   const tree = new Set(pids);

@@ -108,6 +108,8 @@ export interface SessionEvents {
   readonly tap: () => StatementTap | undefined;
   /** `store` is the store's name in the target file. */
   readonly onLogin?: (store: string, database: string) => void;
+  /** The session asks its store for messages, which may then come at any time. */
+  readonly onListen?: () => void;
   readonly onHeld: (step: Step) => void;
   /**
    * `isLost` is true if the store ended the session, as after an idle timeout, or if the client stopped waiting for a

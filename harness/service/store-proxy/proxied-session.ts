@@ -24,6 +24,8 @@ export interface ProxiedStore {
 
 const SPLIT_COMMIT = { statement: COMMIT, identity: "commit", isSplitCommit: true };
 
+const LISTENS = /(^|; ?)(listen|[ps]?subscribe)\b/;
+
 export class ProxiedSession implements HeldSession {
   readonly database: string;
   login: string | undefined;
@@ -192,6 +194,7 @@ export class ProxiedSession implements HeldSession {
         return;
       }
       this.#waiting.shift();
+      if (next.statement.waitsInStore || LISTENS.test(next.statement.text)) this.#events.onListen?.();
       if (next.statement.waitsInStore) this.#wire.sendJoined();
       if (isDecision) this.#lock(next);
       next.pass(this.#events.tap()?.sent(this, next));

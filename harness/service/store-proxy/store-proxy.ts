@@ -32,6 +32,8 @@ export class StoreProxy implements AsyncDisposable {
   readonly #background = new Set<string>();
   /** The tables that background statements write to. */
   readonly backgroundWrites = new Set<string>();
+  /** Whether a store may send the process a message at any time, as after `LISTEN`, or on a connection that is not read. */
+  mayNotify = false;
   #isOfRequest: (identity: string) => boolean = () => false;
   #isClosed = false;
   #splitsBatches = false;
@@ -53,6 +55,9 @@ export class StoreProxy implements AsyncDisposable {
         joinsReplies: () => this.joinsReplies,
         tap: () => this.tap,
         onLogin: (store, database) => this.logins.set(store, new Set(this.logins.get(store)).add(database)),
+        onListen: () => {
+          this.mayNotify = true;
+        },
         onHeld: (step) => {
           this.#watcher?.(step);
           this.#change();
@@ -197,6 +202,7 @@ export class StoreProxy implements AsyncDisposable {
   }
 
   #forward(client: Socket, { upstream }: ProxiedStore): void {
+    this.mayNotify = true;
     const store = connect({ ...upstream, noDelay: true });
     for (const [from, to] of [
       [client, store],

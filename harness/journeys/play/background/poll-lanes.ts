@@ -35,7 +35,7 @@ export class PollLanes {
     return [...this.#lanes.values()].filter(({ periodMs }) => periodMs < Infinity);
   }
 
-  note(parameters: string, process: unknown, at: number, isIdle: boolean): void {
+  note(parameters: string, process: unknown, at: number, isIdle: boolean, firedAt: number): void {
     const id = parameters.replace(TIME, "").replace(RANDOM_ID, "").replace(TOKEN, "");
     const lane = this.#lanes.get(id) ?? {
       periodMs: Infinity,
@@ -51,7 +51,8 @@ export class PollLanes {
     lane.sentAt = Math.max(lane.sentAt, at);
     lane.hasFoundWork ||= !isIdle;
     if (isIdle) {
-      noteGap(lane, at - (lane.idleAt.get(process) ?? at));
+      const lastAt = lane.idleAt.get(process) ?? at;
+      if (lastAt > firedAt) noteGap(lane, at - lastAt);
       lane.idleAt.set(process, at);
     } else lane.idleAt.delete(process);
   }

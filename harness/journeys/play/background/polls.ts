@@ -66,6 +66,8 @@ export class Polls {
    * does not count as polling, unless it reads a queue.
    */
   skipsSlowOnes = false;
+  /** When polling timers were last brought forward. A gap around that moment does not show an interval. */
+  firedAt = -Infinity;
   readonly #polls = new Map<string, Poll>();
   /** The polls that have found work. */
   readonly #fruitful = new Set<Poll>();
@@ -208,13 +210,14 @@ export class Polls {
     else if (!poll.idleResults.has(result)) this.#fruitful.add(poll);
     if (recurs || this.#fruitful.has(poll)) poll.isChore = false;
     poll.sentAt = Math.max(poll.sentAt, at);
-    if (seen.identity && !poll.namesKeys) poll.lanes.note(seen.identity, process, at, poll.idleResults.has(result));
+    if (seen.identity && !poll.namesKeys)
+      poll.lanes.note(seen.identity, process, at, poll.idleResults.has(result), this.firedAt);
     if (poll.isLong && this.#workerPace) {
       // A queue that had jobs has shown few gaps of its own.
       if (poll.gapsMs.length < GAPS_OF_WORKER) Object.assign(poll, this.#workerPace);
       return;
     }
-    if (poll.idleResults.has(result)) noteGap(poll, gapMs);
+    if (poll.idleResults.has(result) && at - gapMs > this.firedAt) noteGap(poll, gapMs);
   }
 
   noteFruitless(name: string, statement: Statement): void {

@@ -112,8 +112,13 @@ export class Baselines {
     const plan = sequenceTrial("clean", sequence, initialState === undefined ? {} : { story: initialState });
     const { delaysJobAt, isPatient } = options;
     const isDelayed = delaysJobAt !== undefined || (this.delaysPolls && !isPatient && new Set(sequence).size > 1);
-    const work = (one: Play) =>
-      isDelayed ? sendBeforeJob(one, sequence, { at: delaysJobAt }) : takeSteps(one, isPatient ? POLL_MS_MAX : 0);
+    const work = (one: Play) => {
+      // A confirmation is compared with this baseline, so both wait alike.
+      target.gate.keepsRealTime = isPatient === true;
+      return isDelayed
+        ? sendBeforeJob(one, sequence, { at: delaysJobAt })
+        : takeSteps(one, isPatient ? POLL_MS_MAX : 0);
+    };
     const play = await plays.send(plan, work, options);
     await plays.lookBeforeJobs(play);
     if (options.waitsMs) await sleep(options.waitsMs, undefined, { signal: service.signal });

@@ -6,7 +6,7 @@
 import type { Changes, StateDifference } from "../../../model/run/state-changes.ts";
 import { until } from "../../../service/until.ts";
 import { type ObservedStep, sequenceTrial } from "../../plans/route-plans.ts";
-import { beforeJob, lastLateStepOf, usualPauseMs } from "../background/pauses.ts";
+import { beforeJob, FOUND_JOB, lastLateStepOf, usualPauseMs } from "../background/pauses.ts";
 import { POLL_MS_MAX } from "../background/polls.ts";
 import { isSamePoint } from "../gate/point-names.ts";
 import type { RouteSetting } from "../route-setting.ts";
@@ -128,6 +128,8 @@ async function playUntil(
   const [atOnce, earlySteps] = [play.end.changes, gate.timeline.length];
   let [seen, observedCount, unobservedMs] = [atOnce, gate.observed.length, 0];
   if (quietMs > 0) await target.waits.settle(quietMs);
+  /** How many steps the service had taken when each poll had run, and work was still missing. */
+  let polledCount = Infinity;
   const isOver = async (): Promise<boolean> => {
     const isSettled = target.waits.isSettled(QUIET_MS);
     const actual = await play.look();
@@ -135,12 +137,16 @@ async function playUntil(
     if (!comparison.isEqual(actual, seen) && gate.observed.length === observedCount && gate.job.worker === undefined)
       unobservedMs = gate.silentMs;
     [seen, observedCount] = [actual, gate.observed.length];
-    return isSettled && isAlike(setting, actual, expected);
+    if (!isSettled) return false;
+    if (isAlike(setting, actual, expected)) return true;
+    if (target.waits.isSettled(QUIET_MS, POLL_MS_MAX)) polledCount = Math.min(polledCount, gate.timeline.length);
+    return false;
   };
   if (play.open.length === 0 && !(await until(isOver, lateMs, LOOK_EVERY_MS))) {
     await target.waits.settle(QUIET_MS, POLL_MS_MAX);
     await play.look();
   }
+  if (gate.timeline.slice(polledCount).includes(FOUND_JOB)) target.origin.hasDelayedJobs = true;
   // The handler was still running when `beforeJobs` was read, so that state is not a valid outcome.
   if (beforeJob(gate.timeline).some((one, at) => at >= earlySteps && !one.isHousekeeping)) delete play.end.beforeJobs;
   const isPolled = gate.job.worker !== undefined;

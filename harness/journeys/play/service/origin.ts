@@ -17,6 +17,8 @@ export class Origin {
   readonly lateQuietMs = new Map<string, number>();
   /** The first extension of a deadline in each column, in seconds. */
   readonly deadlineSteps = new Map<string, number>();
+  /** Set when a poll has found a job only in real time, and not at an early turn. No poll is then fired early. */
+  hasDelayedJobs = false;
 
   constructor(first: Checkpoint) {
     this.first = first;

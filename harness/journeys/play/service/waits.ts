@@ -1,11 +1,13 @@
 /** Waits for the running service: until its processes are up, until it is idle, and until its queues are empty. */
 
+import { withTimeLimit } from "../../../http/burst/time-limit.ts";
 import type { LockWaits } from "../../../service/databases/lock-waits.ts";
 import type { RunContext } from "../../../service/run-context.ts";
 import { until } from "../../../service/until.ts";
 import type { Polls } from "../background/polls.ts";
 import type { QueueJobs } from "../background/queue-jobs.ts";
 import type { Gate } from "../gate/gate.ts";
+import type { ServiceClock } from "./service-clock.ts";
 
 /** The shortest idle time to wait for, because a handler may write just after its response. */
 export const QUIET_MS = 10;
@@ -21,6 +23,7 @@ export interface Watched {
   readonly polls: Polls;
   readonly jobs: QueueJobs;
   readonly locks: LockWaits;
+  readonly clock: ServiceClock;
 }
 
 export class Waits {
@@ -34,8 +37,15 @@ export class Waits {
   async settle(quietMs: number, pollMsMax = 0): Promise<void> {
     const { gate } = this.#target;
     await this.untilUp();
-    const untilQuietMs = (): number => Math.min(Math.max(0, Math.ceil(quietMs - gate.silentMs)), SLEEP_MS_MAX);
-    await until(() => this.isSettled(quietMs, pollMsMax), SETTLE_MS + 3 * (quietMs + pollMsMax), untilQuietMs);
+    const isOver = () => this.isSettled(quietMs, pollMsMax);
+    await this.#until(isOver, SETTLE_MS + 3 * (quietMs + pollMsMax), () => quietMs - gate.silentMs);
+  }
+
+  /** Lets `ms` pass, or less if the service shows that it would do nothing more in that time. */
+  async pass(ms: number): Promise<void> {
+    const end = performance.now() + ms;
+    const leftMs = () => end - performance.now();
+    await this.#until(() => this.isSettled(end - this.#target.gate.activeAt), ms, leftMs);
   }
 
   /**
@@ -50,12 +60,19 @@ export class Waits {
   }
 
   isSettled(quietMs: number, pollMsMax = 0): boolean {
-    const { service, gate, polls } = this.#target;
+    const { service, gate, polls, clock } = this.#target;
     service.signal.throwIfAborted();
-    if (!gate.isQuiet(quietMs)) return false;
+    // A stored time may make a job due during a longer wait, and no process knows of that.
+    if (quietMs > Math.max(QUIET_MS, gate.silentMs) && this.hasTimedRow) return false;
+    if (!gate.isQuiet(quietMs)) {
+      clock.proveSilence(gate.neededMs(quietMs));
+      return false;
+    }
     if (pollMsMax === 0) return true;
     gate.longPolls.startJobs();
-    return !polls.isAnyDue(pollMsMax, gate.longPolls.mayHaveJobs);
+    const isDue = polls.isAnyDue(pollMsMax, gate.longPolls.mayHaveJobs);
+    if (isDue) clock.firePolls(pollMsMax);
+    return !isDue;
   }
 
   async untilUp(): Promise<void> {
@@ -67,5 +84,23 @@ export class Waits {
     for (const { pid, database } of this.#target.gate.open.sessionsAtWork)
       if (pid !== null && (await this.#target.locks.blockersOf(pid, database)).length > 0) return true;
     return false;
+  }
+
+  /** Whether the play has written a table that a poll compares with the time. */
+  get hasTimedRow(): boolean {
+    const { gate, polls } = this.#target;
+    const written = gate.observed.flatMap(({ commits = [] }) => commits);
+    return written.length > 0 && polls.timedTables.some((table) => written.includes(table));
+  }
+
+  #until(isOver: () => boolean, withinMs: number, leftMs: () => number): Promise<boolean> {
+    const { clock } = this.#target;
+    const look = async (): Promise<boolean> => {
+      if (isOver()) return true;
+      // A paused process does not answer.
+      if (clock.asking) await withTimeLimit(clock.asking, Math.min(Math.max(leftMs(), 1), SLEEP_MS_MAX));
+      return isOver();
+    };
+    return until(look, withinMs, () => Math.ceil(Math.max(0, Math.min(leftMs(), clock.untilNextMs, SLEEP_MS_MAX))));
   }
 }

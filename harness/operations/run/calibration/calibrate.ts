@@ -196,10 +196,15 @@ async function withKeylessRepeats(found: Found & Fitted): Promise<Found & Fitted
 }
 
 /** Learns the background statements, which a replica sends before it gets any request. Then logs the callers in. */
-async function greet({ running, sessions, state, signal }: Stage, upAt: number): Promise<void> {
+async function greet({ running, sessions, state, signal, target }: Stage, upAt: number): Promise<void> {
   const leftMs = upAt + BACKGROUND_MS - performance.now();
-  if (running.storeProxies.length > 0 && leftMs > 0) await sleep(leftMs, undefined, { signal });
-  for (const proxy of running.storeProxies) proxy.stopLearning();
+  // A journey watches the idle service itself, and ends the learning then.
+  const proxies =
+    target.file.journeys && Object.values(target.file.callers).every((one) => !one.login && !one.setup)
+      ? []
+      : running.storeProxies;
+  if (proxies.length > 0 && leftMs > 0) await sleep(leftMs, undefined, { signal });
+  for (const proxy of proxies) proxy.stopLearning();
   await state.rules?.begin(signal);
   await sessions.open();
 }

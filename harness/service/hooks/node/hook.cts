@@ -4,6 +4,7 @@
  */
 const channels: typeof import("node:diagnostics_channel") = require("node:diagnostics_channel");
 const modules: typeof import("node:module") = require("node:module");
+const { startClock }: import("./clock.cts").Exports = require("./clock.cjs");
 const { reportCoverage }: import("./coverage.cts").Exports = require("./coverage.cjs");
 const { DRIVERS }: import("./drivers.cts").Exports = require("./drivers.cjs");
 const { watchNewCalls }: import("./new-calls.cts").Exports = require("./new-calls.cjs");
@@ -36,6 +37,7 @@ watchPromises((promise, origin) => {
 });
 for (const client of [require("node:http"), require("node:https")])
   for (const method of ["request", "get"]) after(client, method, (_, request) => noteCall(request));
+safely(() => settings.timers && settings.hasClock && startClock());
 safely(() => settings.timers && keepTimers());
 safely(() => settings.timers && schedulers.watchDaemon());
 safely(() => settings.routes && routers.start());

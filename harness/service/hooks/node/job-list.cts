@@ -52,7 +52,8 @@ function addJob(title: string, sites: readonly NodeJS.CallSite[], starter?: Part
     isSet: () => false,
     wake: async () => true,
   };
-  if (jobs.push(job) === 1) listen();
+  // Do not rely on the process id for a unique name, because two sandboxed processes may have the same one.
+  if (jobs.push(job) === 1) listen(String(Math.floor(Math.random() * 1e9)), serveJobs);
   return job;
 }
 
@@ -69,20 +70,19 @@ function isHeld({ name }: Job): boolean {
   return safely(() => fs.readFileSync(`${settings.timers}/held`, "utf8").split("\n").includes(name)) ?? false;
 }
 
-function listen(): void {
-  const server = net.createServer({ allowHalfOpen: true }, (socket) => {
-    socket.on("error", () => undefined).unref();
-    socket.once("data", async (data) => {
-      const reply = await replyTo(String(data)).catch((error) => ({ error: String(error) }));
-      socket.end(JSON.stringify(reply));
-    });
-  });
-  // Do not rely on the process id for a unique name, because two sandboxed processes may have the same one.
-  const path = `${settings.timers}/${encodeURIComponent(settings.sender)}.${Math.floor(Math.random() * 1e9)}`;
-  server
+function listen(suffix: string, serve: (socket: import("node:net").Socket) => void): void {
+  net
+    .createServer({ allowHalfOpen: true }, (socket) => serve(socket.on("error", () => undefined).unref()))
     .on("error", () => undefined)
-    .listen({ path, exclusive: true })
+    .listen({ path: `${settings.timers}/${encodeURIComponent(settings.sender)}.${suffix}`, exclusive: true })
     .unref();
+}
+
+function serveJobs(socket: import("node:net").Socket): void {
+  socket.once("data", async (data) => {
+    const reply = await replyTo(String(data)).catch((error) => ({ error: String(error) }));
+    socket.end(JSON.stringify(reply));
+  });
 }
 
 async function replyTo(message: string): Promise<object> {
@@ -92,6 +92,6 @@ async function replyTo(message: string): Promise<object> {
   return { hasEnded: await set.find(({ name }) => name === wake)?.wake(round) };
 }
 
-const exported = { addJob, callSites, isHeld, titleAmong };
+const exported = { addJob, callSites, isHeld, listen, titleAmong };
 export type Exports = typeof exported;
 module.exports = exported;

@@ -36,6 +36,7 @@ const settings = JSON.parse(process.env["IDEMPROOF_LINES"] ?? '{"roots":[]}') as
   readonly coverage?: string;
   readonly newCalls?: string;
   readonly timers?: string;
+  readonly hasClock?: boolean;
   readonly routes?: string;
   readonly sender: string;
   readonly roots: readonly string[];

@@ -1,8 +1,10 @@
 /**
- * Tracks the timers of more than three seconds that the service's own code sets, so that a trial can fire them early.
+ * Shows each timer to the clock. A timer of more than three seconds that the service's own code sets is also a timed job,
+ * which a trial can fire early.
  */
 const timers: typeof import("node:timers") = require("node:timers");
 const promised: typeof import("node:timers/promises") = require("node:timers/promises");
+const { track, trackSleep }: import("./clock.cts").Exports = require("./clock.cjs");
 const { addJob, callSites, isHeld, titleAmong }: import("./job-list.cts").Exports = require("./job-list.cjs");
 const { safely, wrap }: import("./patch.cts").Exports = require("./patch.cjs");
 const { frameOf }: import("./project-lines.cts").Exports = require("./project-lines.cjs");
@@ -21,7 +23,7 @@ interface Loop {
   firedAt: number;
 }
 
-/** Timers of at least this length can be fired early. Trials wait for shorter ones in real time. */
+/** Timers of at least this length can be fired early. `clock.cts` deals with shorter ones. */
 const LONG_MS = 3_001;
 /** With an interval up to this length, a slow run of a job may overlap the next run. */
 const OVERLAPS_MS_MAX = 60_000;
@@ -45,16 +47,18 @@ function keepTimers(): void {
         const timer = loop ? arm(loop, set, isOnce, (self) => callback.apply(self, values)) : set(callback);
         if (loop) Object.assign(loop.job, { everyMs: ms, mayOverlap: !isOnce && ms <= OVERLAPS_MS_MAX });
         else safely(() => noteTimer(callback as Callback, timer));
+        safely(() => track(timer));
         return timer;
       });
   wrap(promised, "setTimeout", (original) => (ms, value, options) => {
     const own = (original as Callback)(ms, value, options);
-    if (!(Number(ms) >= LONG_MS)) return own;
+    if (typeof ms !== "number") return own;
+    if ((options as { ref?: boolean } | undefined)?.ref !== false) trackSleep(own as Promise<unknown>);
     let timer: NodeJS.Timeout | undefined;
     // A trial cannot fire the caller's timer (`own`) early, so set a second timer that it can fire. Keep `own` too: it
     // rejects when the caller's signal aborts, and it decides whether the process stays alive.
     return new Promise((resolve, reject) => {
-      timer = setTimeout(resolve, Number(ms), value).unref();
+      timer = setTimeout(resolve, ms, value).unref();
       (own as Promise<unknown>).then(() => timer?.ref(), reject);
     }).finally(() => clearTimeout(timer));
   });

@@ -1,0 +1,165 @@
+/**
+ * Ends a wait as soon as the service's processes show that nothing would happen during it. No turn of a timer is left
+ * out: the polls take theirs early, and any other timer keeps the real wait.
+ */
+import { setImmediate as nextTurn, setTimeout as sleep } from "node:timers/promises";
+import { withTimeLimit } from "../../../http/burst/time-limit.ts";
+import { type Answer, ClockSockets, type Idle } from "../../../service/hooks/clock-sockets.ts";
+import type { RunContext } from "../../../service/run-context.ts";
+import type { Polls } from "../background/polls.ts";
+import type { Gate } from "../gate/gate.ts";
+import type { Origin } from "./origin.ts";
+
+/** A share of each wait stays real, for what no process can know of, such as the login of a native driver. */
+const REAL = { share: 0.1, mostMs: 50 };
+/** To wait this long costs less than to fire a poll. */
+const SHORT_MS = 15;
+/** A busy process is asked again after this share of the silence so far, so that a long task gets few questions. */
+const AGAIN = { share: 0.125, mostMs: 50 };
+const ANSWER_MS = 1_000;
+
+interface Clocked {
+  readonly service: RunContext;
+  readonly gate: Gate;
+  readonly polls: Polls;
+  readonly origin: Origin;
+}
+
+/** What is known about one silence of the service. */
+interface Silence {
+  readonly since: number;
+  /** By how much the polls are ahead of the real time. */
+  skippedMs: number;
+  /** Whether an early turn of a poll proves nothing. */
+  needsRealPolls: boolean;
+  /** How often the polls were fired because a play waited for them. */
+  firings: number;
+}
+
+export class ServiceClock implements Disposable {
+  /** Resolves when the processes have answered. Undefined if no question is open. */
+  asking: Promise<void> | undefined;
+  readonly #target: Clocked;
+  readonly #sockets: ClockSockets | undefined;
+  #silence: Silence = { since: 0, skippedMs: 0, needsRealPolls: false, firings: 0 };
+  #askAt = 0;
+  #turn = 0;
+
+  constructor(target: Clocked) {
+    this.#target = target;
+    const { lineHook, groups, storeProxies, broker, otherServers = [] } = target.service.running;
+    const isSeen = storeProxies.length > 0 && !broker && otherServers.length === 0;
+    if (lineHook && groups && isSeen) this.#sockets = new ClockSockets(lineHook.timers.folder, groups);
+  }
+
+  /** The time after which another question may end a wait. */
+  get untilNextMs(): number {
+    return this.#isOn ? Math.max(1, this.#askAt - performance.now()) : Infinity;
+  }
+
+  /** Call this at the end of the idle time. A timer that has sent statements at its turns then counts as a poll. */
+  async learnPolls(): Promise<void> {
+    this.#begin(async () => void (await this.#ask(this.#sockets?.names() ?? [], 0)));
+    if (this.asking) await withTimeLimit(this.asking, ANSWER_MS);
+  }
+
+  /** Tries to prove that the service stays silent for `ms` after its last activity. The gate gets the proof. */
+  proveSilence(ms: number): void {
+    const { gate } = this.#target;
+    const isTime = performance.now() >= this.#askAt || gate.activeAt !== this.#silence.since;
+    if (isTime && !gate.isAsked && !gate.open.isBusy) this.#begin((silence) => this.#prove(silence, ms));
+  }
+
+  /** Lets the polls of one process run now. Each further call in the same silence waits twice as long. */
+  firePolls(periodMsMax: number): void {
+    const { gate, polls } = this.#target;
+    if (!this.#maySkip || this.#sockets?.polls.length === 0) return;
+    if (gate.activeAt === this.#silence.since && performance.now() < polls.firedAt + 2 ** this.#silence.firings) return;
+    this.#begin(async (silence) => {
+      const names = this.#sockets?.names() ?? [];
+      for (const _ of names) {
+        const [answer] = await this.#ask(names.slice(this.#turn++ % names.length).slice(0, 1), periodMsMax);
+        if (answer?.isBusy === false && answer.hasSkipped && answer.pollMs <= periodMsMax) break;
+      }
+      silence.firings += 1;
+    });
+  }
+
+  [Symbol.dispose](): void {
+    this.#sockets?.[Symbol.dispose]();
+  }
+
+  get #isOn(): boolean {
+    const { gate, service } = this.#target;
+    const { storeProxies, workers } = service.running;
+    // No process knows of a message that a store is about to send.
+    const mayNotify =
+      storeProxies.some((one) => one.mayNotify) || workers?.all.some(({ proxy }) => proxy?.mayNotify !== false);
+    return this.#sockets !== undefined && !gate.keepsRealTime && !mayNotify;
+  }
+
+  get #maySkip(): boolean {
+    const { gate, polls, origin } = this.#target;
+    if (gate.keepsRealTime || gate.heldPolls || gate.pollsWaitFor || origin.hasDelayedJobs) return false;
+    // The interval of a poll is learnt in real time.
+    return !(gate.isUnasked && polls.hasUnknownPeriod);
+  }
+
+  #begin(work: (silence: Silence) => Promise<void>): void {
+    const { gate } = this.#target;
+    if (this.asking || !this.#isOn) return;
+    if (gate.activeAt !== this.#silence.since)
+      this.#silence = { since: gate.activeAt, skippedMs: 0, needsRealPolls: false, firings: 0 };
+    this.asking = work(this.#silence).finally(() => {
+      this.asking = undefined;
+    });
+  }
+
+  async #prove(silence: Silence, ms: number): Promise<void> {
+    const { gate } = this.#target;
+    const realMs = Math.min(REAL.share * (ms - SHORT_MS), REAL.mostMs);
+    for (let skipMs = 0; gate.activeAt === silence.since && !gate.isAsked && !gate.keepsRealTime; ) {
+      const { silentMs } = gate;
+      const names = this.#sockets?.names() ?? [];
+      const answers = await this.#ask(names, skipMs);
+      const idle = answers.filter((one) => !one.isBusy);
+      this.#askAt = performance.now() + (names.length > 0 ? Math.min(AGAIN.share * silentMs, AGAIN.mostMs) : ms);
+      if (skipMs > 0) {
+        if (idle.filter(({ hasSkipped }) => hasSkipped).length === names.length) silence.skippedMs += skipMs;
+        skipMs = 0;
+        await sleep(1);
+        continue;
+      }
+      if (names.length === 0 || silentMs >= ms) return;
+      if (idle.length < names.length) {
+        if (silence.skippedMs > 0) this.#askAt = 0;
+        return;
+      }
+      const least = (field: "timerMs" | "pollMs" | "periodMs"): number =>
+        Math.min(...idle.map((one: Idle) => one[field]));
+      const untilTimerMs = silentMs + least("timerMs");
+      const untilPollMs = silentMs + least("pollMs") + (silence.needsRealPolls ? 0 : silence.skippedMs);
+      if (silentMs >= realMs) gate.proof = { since: silence.since, ms: Math.min(untilTimerMs, untilPollMs) };
+      const isWorthIt = untilPollMs < ms && ms <= untilTimerMs && ms - silentMs > SHORT_MS;
+      if (!isWorthIt || silence.needsRealPolls || !this.#maySkip) return;
+      skipMs = least("periodMs");
+    }
+  }
+
+  async #ask(names: readonly string[], skipMs: number): Promise<readonly Answer[]> {
+    const [sockets, { gate, polls }] = [this.#sockets, this.#target];
+    if (sockets === undefined) return [];
+    const silence = this.#silence;
+    const hasFired = polls.firedAt > silence.since;
+    if (skipMs > 0) polls.firedAt = performance.now();
+    const answers = await Promise.all(names.map((name) => sockets.ask(name, { skipMs, learns: gate.isUnasked })));
+    for (const answer of answers) silence.needsRealPolls ||= hasFired && !answer.isBusy && answer.hasReadTime;
+    const fresh = answers.flatMap(({ recurring = [] }) => recurring).filter((site) => !sockets.polls.includes(site));
+    // An early call to a dependency would count as a further effect.
+    if (fresh.length > 0 && gate.begunCalls.length === 0 && gate.observed.every(({ at }) => at.kind !== "lookup"))
+      sockets.polls = [...new Set([...sockets.polls, ...fresh])];
+    // A statement that was sent before an answer reaches the gate in this turn of the event loop.
+    await nextTurn();
+    return answers;
+  }
+}

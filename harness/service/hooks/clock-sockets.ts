@@ -1,0 +1,104 @@
+/**
+ * Asks the service's processes for how long they have nothing to do.
+ *
+ * Each Node.js process listens on a Unix socket named `<replica or worker>.<pid>.clock`. The connection stays open, and
+ * each JSON question gets one JSON answer.
+ */
+import { readdirSync, rmSync } from "node:fs";
+import { connect, type Socket } from "node:net";
+import { join } from "node:path";
+import { parseJson } from "../../core/json.ts";
+import { orElse } from "../../core/or-else.ts";
+import { workingMembersOf } from "../process/process-group.ts";
+
+export interface Question {
+  /** Brings the polling timers of an idle process forward by this time. Each fires once at most. */
+  readonly skipMs?: number;
+  /** Asks for `recurring`, and goes on counting the turns of the timers. */
+  readonly learns?: boolean;
+  /** The sites of the polling timers, if they are new to the process. */
+  readonly polls?: readonly string[];
+}
+
+export interface Idle {
+  readonly isBusy: false;
+  /** The time until the next timer that is no poll. */
+  readonly timerMs: number;
+  /** The time until the next poll, before any skip. */
+  readonly pollMs: number;
+  /** The interval of the quickest poll. */
+  readonly periodMs: number;
+  readonly hasSkipped: boolean;
+  /** Whether the service has read the time since the last skip. */
+  readonly hasReadTime: boolean;
+}
+
+/** `recurring` has the sites whose timers have sent something at most of their turns. */
+export type Answer = (Idle | { readonly isBusy: true }) & { readonly recurring?: readonly string[] };
+
+/** How long to remember that a process has no hook. A look at all processes takes some milliseconds. */
+const UNHOOKED_MS = 2_000;
+
+export class ClockSockets implements Disposable {
+  /** The sites of the timers that count as polls. */
+  polls: readonly string[] = [];
+  readonly #folder: string;
+  readonly #groups: () => readonly number[];
+  readonly #open = new Map<string, { readonly socket: Socket; told?: readonly string[] }>();
+  #checked = { id: "", areAll: false, at: 0 };
+
+  /** `groups` lists the process groups of the replicas and workers. */
+  constructor(folder: string, groups: () => readonly number[]) {
+    this.#folder = folder;
+    this.#groups = groups;
+  }
+
+  /** The sockets of all processes. Empty if one has no hook. */
+  names(): readonly string[] {
+    const names = orElse(() => readdirSync(this.#folder), []).filter((name) => name.endsWith(".clock"));
+    const id = `${names} ${this.#groups()}`;
+    const { areAll, at } = this.#checked;
+    if (names.length > 0 && (id !== this.#checked.id || (!areAll && performance.now() - at > UNHOOKED_MS))) {
+      const isHooked = (pid: number): boolean => names.some((name) => name.endsWith(`.${pid}.clock`));
+      const trees = this.#groups().map(workingMembersOf);
+      this.#checked = {
+        id,
+        areAll: trees.every((pids) => pids.length > 0 && pids.every(isHooked)),
+        at: performance.now(),
+      };
+    }
+    return this.#checked.areAll ? names : [];
+  }
+
+  /** Ask each process one question at a time. One that has ended counts as busy, and a paused one does not answer. */
+  ask(name: string, question: Question): Promise<Answer> {
+    const open = this.#open.get(name) ?? this.#connect(name);
+    const { socket, told } = open;
+    open.told = this.polls;
+    return new Promise((resolve) => {
+      const end = (data: unknown): void => {
+        socket.off("data", end).off("close", end);
+        resolve(((Buffer.isBuffer(data) && parseJson(String(data))) || { isBusy: true }) as Answer);
+      };
+      socket.on("data", end).on("close", end);
+      socket.write(JSON.stringify({ ...question, ...(told !== this.polls && { polls: this.polls }) }));
+    });
+  }
+
+  [Symbol.dispose](): void {
+    for (const { socket } of this.#open.values()) socket.destroy();
+  }
+
+  #connect(name: string): { readonly socket: Socket; told?: readonly string[] } {
+    const path = join(this.#folder, name);
+    const socket = connect(path).unref();
+    // A killed process leaves its socket behind.
+    socket.on(
+      "error",
+      (error: NodeJS.ErrnoException) => error.code === "ECONNREFUSED" && rmSync(path, { force: true }),
+    );
+    const open = { socket: socket.on("close", () => this.#open.delete(name)) };
+    this.#open.set(name, open);
+    return open;
+  }
+}

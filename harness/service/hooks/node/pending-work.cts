@@ -1,0 +1,71 @@
+/** Tells whether this process works or awaits something, apart from its timers. When in doubt, it says yes. */
+const { ChildProcess }: typeof import("node:child_process") = require("node:child_process");
+const fs: typeof import("node:fs") = require("node:fs");
+const { Socket }: typeof import("node:net") = require("node:net");
+const { after, safely }: import("./patch.cts").Exports = require("./patch.cjs");
+
+/** These resources only wait for input. Any other one is a task, such as a file read. */
+const PASSIVE = /^(TCP\w*Wrap|PipeWrap|TTYWrap|ProcessWrap|Timeout)$/;
+/** A child process may leave a process behind, which is no child of this one. */
+const AFTER_CHILD_NANOS = 3_000_000_000n;
+// Keep the original, so that the hook's own reads do not count as those of a poll.
+const nanosNow = process.hrtime.bigint;
+
+/** The connections that this process has opened, each with the bytes that it had read when it last sent something. */
+const connections = new Map<import("node:net").Socket, number>();
+/** The open `stat` file of each thread. */
+const threads = new Map<string, number>();
+const buffer = Buffer.alloc(64);
+/** The worker threads and child processes. Their timers are not known here. */
+let helpers = 0;
+let childrenEndAt = 0n;
+let wasAsked = false;
+
+function watchWork(onSend: () => void): void {
+  for (const method of ["connect", "_write", "_writev"])
+    after(Socket.prototype, method, (_given, _result, self) => {
+      if (self["server"] || self["_isStdio"]) return;
+      const socket = self as unknown as import("node:net").Socket;
+      if (!connections.has(socket)) socket.once("close", () => connections.delete(socket));
+      connections.set(socket, socket.bytesRead);
+      onSend();
+    });
+  process.on("worker", (worker) => {
+    helpers += 1;
+    worker.once("exit", () => (helpers -= 1));
+  });
+  after(ChildProcess.prototype, "spawn", (_given, _result, child) => {
+    // Idemproof itself checks the processes from before its first question, such as the child of `npm start`.
+    if (!wasAsked) return;
+    helpers += 1;
+    (child as unknown as NodeJS.EventEmitter).once("close", () => {
+      helpers -= 1;
+      childrenEndAt = nanosNow() + AFTER_CHILD_NANOS;
+    });
+  });
+}
+
+/** `knownTimers` counts the known timers that keep the process alive. */
+function hasWork(knownTimers: number): boolean {
+  wasAsked = true;
+  // A message may be on its way in the channel to a parent process.
+  if (helpers > 0 || nanosNow() < childrenEndAt || process.connected) return true;
+  for (const [socket, bytes] of connections) if (!socket.destroyed && socket.bytesRead === bytes) return true;
+  const resources = process.getActiveResourcesInfo();
+  if (resources.filter((name) => name === "Timeout").length > knownTimers) return true;
+  return resources.some((name) => !PASSIVE.test(name));
+}
+
+/** Native code, such as a password hash, runs in other threads. Only Linux shows them. */
+function hasRunningThread(): boolean {
+  const isRunning = (id: string): boolean => {
+    const file = threads.get(id) ?? fs.openSync(`/proc/self/task/${id}/stat`, "r");
+    threads.set(id, file);
+    return !buffer.toString("latin1", 0, fs.readSync(file, buffer, 0, buffer.length, 0)).includes(") S ");
+  };
+  return safely(() => fs.readdirSync("/proc/self/task").some((id) => id !== `${process.pid}` && isRunning(id))) ?? true;
+}
+
+const exported = { watchWork, hasWork, hasRunningThread };
+export type Exports = typeof exported;
+module.exports = exported;
