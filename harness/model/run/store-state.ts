@@ -91,4 +91,6 @@ export interface RestorableStore extends AsyncDisposable {
    * and non-key timestamps. Rejects within a few seconds if a lock of the service blocks the write.
    */
   write(state: StoreState): Promise<void>;
+  /** Does what `write` and then `read` do, in fewer round trips. */
+  writeAndRead?(state: StoreState): Promise<StoreState>;
 }

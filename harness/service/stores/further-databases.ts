@@ -16,6 +16,11 @@ export interface DatabaseList extends AsyncDisposable {
   open(name: string): Promise<RestorableStore | string>;
 }
 
+export interface OpenedDatabase extends RestorableStore {
+  /** Opens the server's other databases for checkpoints. The run must own the server. */
+  databaseList?(): Promise<DatabaseList>;
+}
+
 export interface FurtherDatabases extends RestorableStore {
   /** Sentences about the databases that are not restored. */
   readonly unrestored: readonly string[];

@@ -24,6 +24,11 @@ export function joinedStore(
   return {
     read: async () => readJoined(await present()),
     write: async (state) => writeJoined(await present(), state),
+    async writeAndRead(state) {
+      const stores = await present();
+      await writeJoined(stores, state);
+      return readJoined(stores);
+    },
     async [Symbol.asyncDispose]() {
       for (const store of opened.values()) await (await store)?.[Symbol.asyncDispose]();
     },

@@ -36,18 +36,23 @@ export function namedStore(
         : new Error(message, { cause });
     });
   let last: StoreState | undefined;
+  const kept = (read: StoreState): StoreState => {
+    const state = renamed(read, shown);
+    // Reuse unchanged maps, because a long test has thousands of checkpoints and most of them change nothing.
+    last = {
+      ...state,
+      tables: orEqual(state.tables, last?.tables),
+      counters: orEqual(state.counters, last?.counters),
+      ...(state.idTables && { idTables: orEqual(withShownNames(state.idTables), last?.idTables) }),
+    };
+    return last;
+  };
+  const writeAndRead = store.writeAndRead?.bind(store);
   return {
-    read: async () => {
-      const state = renamed(await inTurn("read", () => store.read()), shown);
-      // Reuse unchanged maps, because a long test has thousands of checkpoints and most of them change nothing.
-      last = {
-        ...state,
-        tables: orEqual(state.tables, last?.tables),
-        counters: orEqual(state.counters, last?.counters),
-        ...(state.idTables && { idTables: orEqual(withShownNames(state.idTables), last?.idTables) }),
-      };
-      return last;
-    },
+    read: () => inTurn("read", () => store.read()).then(kept),
+    ...(writeAndRead && {
+      writeAndRead: (state) => inTurn("restore", () => writeAndRead(renamed(state, own))).then(kept),
+    }),
     write: (state) => inTurn("restore", () => store.write(renamed(state, own))),
     [Symbol.asyncDispose]: () => store[Symbol.asyncDispose](),
   };

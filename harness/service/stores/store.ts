@@ -3,11 +3,10 @@
  * their drivers lazily, because reading a target file loads every store.
  */
 
-import type { RestorableStore } from "../../model/run/store-state.ts";
 import type { TargetFile } from "../../model/target/target.ts";
 import type { StartedStore } from "../store.ts";
 import type { ChangeLog } from "./changes/change-log.ts";
-import type { DatabaseList } from "./further-databases.ts";
+import type { OpenedDatabase } from "./further-databases.ts";
 import type { QueryReader } from "./reading.ts";
 import type { CommandCounter, OpenedMeter } from "./request-costs.ts";
 import type { SqlSyntax } from "./sql-syntax.ts";
@@ -25,9 +24,7 @@ export interface Store extends StartedStore {
    * Opens the database for checkpoints. The run must own it. A string result says why it cannot be restored, and how to
    * fix that. `logsWrites` allows a log of writes to large tables, stored outside that database.
    */
-  restorable?(url: string, signal: AbortSignal, logsWrites?: boolean): Promise<RestorableStore | string>;
-  /** Opens the server's other databases for checkpoints. The run must own the server. */
-  databaseList?(url: string, signal: AbortSignal): Promise<DatabaseList>;
+  restorable?(url: string, signal: AbortSignal, logsWrites?: boolean): Promise<OpenedDatabase | string>;
   /**
    * Returns null if no table forces row security, or if it already applies to the URL's user. Returns a message if the
    * user bypasses it and the run may not change users.

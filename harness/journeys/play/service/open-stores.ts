@@ -3,7 +3,11 @@
 import type { RestorableStore } from "../../../model/run/store-state.ts";
 import type { RunContext } from "../../../service/run-context.ts";
 import { containerStores, type FolderStore, folderStores } from "../../../service/stores/folder-stores.ts";
-import { type FurtherDatabases, furtherDatabases } from "../../../service/stores/further-databases.ts";
+import {
+  type FurtherDatabases,
+  furtherDatabases,
+  type OpenedDatabase,
+} from "../../../service/stores/further-databases.ts";
 import { storeAt } from "../../../service/stores/list.ts";
 import { namedStore } from "../../../service/stores/named-store.ts";
 import { foreignStores, NO_SUPPORT } from "./foreign-stores.ts";
@@ -48,14 +52,16 @@ export async function openStores(
     const urls = new Map<string, string>();
     for (const [name, url] of Object.entries(running.databases))
       urls.set(name, (await rights?.limit(name, url, { running, target, signal })) ?? url);
+    const onOwnServers = new Map<string, OpenedDatabase>();
     for (const [name, url] of urls) {
-      const mayLog = logsWrites && running.ownServers?.includes(name);
-      const opened = (await storeAt(url)?.restorable?.(url, signal, mayLog)) ?? NO_SUPPORT;
+      const isOwn = running.ownServers?.includes(name);
+      const opened = (await storeAt(url)?.restorable?.(url, signal, logsWrites && isOwn)) ?? NO_SUPPORT;
+      if (typeof opened !== "string" && isOwn) onOwnServers.set(name, opened);
       if (typeof opened !== "string") servers.set(stores.length, { store: name, isFurther: false });
       await add(name, opened);
     }
-    for (const [name, url] of urls) {
-      const list = running.ownServers?.includes(name) && (await storeAt(url)?.databaseList?.(url, signal));
+    for (const [name, opened] of onOwnServers) {
+      const list = await opened.databaseList?.();
       if (!list) continue;
       const databases = furtherDatabases(list, owners);
       further.push(databases);

@@ -44,16 +44,28 @@ export class StoredState {
   isEdited = false;
   readonly #target: Restorable;
   #spread: Checkpoint["spread"];
+  /** The checkpoint that has arrived since the event loop last handled an event. */
+  #justTaken: Checkpoint | undefined;
 
   constructor(target: Restorable) {
     this.#target = target;
   }
 
-  async checkpoint(): Promise<Checkpoint> {
+  checkpoint(): Promise<Checkpoint> {
+    return this.#checkpoint([]);
+  }
+
+  /** Like `checkpoint`, but reuses one that has only now arrived. The caller must have sent nothing while it was read. */
+  async present(): Promise<Checkpoint> {
+    return this.#justTaken ?? this.checkpoint();
+  }
+
+  /** `known` has the states that some stores have given with a restore. The others are read. */
+  async #checkpoint(known: readonly (StoreState | undefined)[]): Promise<Checkpoint> {
     const { stores, jobClock, aliases, jobs, polls } = this.#target;
     const from = performance.now();
     const atMs = Date.now();
-    const states = await settleAll(stores.stores.map((store) => store.read()));
+    const states = await settleAll(stores.stores.map(async (store, at) => known[at] ?? store.read()));
     const checkpoint = {
       atMs,
       ...(jobClock.held && { waitingJobs: jobClock.held }),
@@ -63,6 +75,8 @@ export class StoredState {
     };
     jobs.note(checkpoint);
     polls.noteQueues(jobsIn(checkpoint) !== undefined && !hasNearJob(checkpoint), from);
+    this.#justTaken = checkpoint;
+    process.nextTick(() => (this.#justTaken = undefined));
     return checkpoint;
   }
 
@@ -102,7 +116,7 @@ export class StoredState {
       const seconds = options.keepsTimes ? 0 : Math.floor((Date.now() - checkpoint.atMs) / 1000);
       const states = shiftedStates(checkpoint, origin.first, seconds, origin.namedTimes);
       aliases.renew(checkpoint, options.aliases);
-      await this.#write(options.skipsIds ? states.map(withSkippedIds) : states);
+      const written = await this.#write(options.skipsIds ? states.map(withSkippedIds) : states);
       // An overdue timer fires as soon as it is free, so free it only when the aged rows are gone.
       jobClock.hold(checkpoint.waitingJobs);
       this.isEdited = checkpoint.isEdited ?? false;
@@ -112,7 +126,7 @@ export class StoredState {
       restarts.startWrites.forgetPlay();
       gate.reset();
       gate.longPolls.reset(jobsIn(checkpoint) === "due");
-      return this.checkpoint();
+      return this.#checkpoint(written);
     };
     await jobClock.starts.stopAll();
     await waits.untilUp();
@@ -171,8 +185,15 @@ export class StoredState {
     return maskedChanges(from, to, { ...masks, isLeftOut });
   }
 
-  async #write(states: readonly StoreState[]): Promise<void> {
+  /** Resolves to the new state of each store that can read it in the same round trip. */
+  #write(states: readonly StoreState[]): Promise<readonly (StoreState | undefined)[]> {
     const { aliases, stores } = this.#target;
-    await settleAll(aliases.toStores(states).map((state, at) => stores.stores[at]?.write(state)));
+    this.#justTaken = undefined;
+    return settleAll(
+      aliases.toStores(states).map(async (state, at) => {
+        const store = stores.stores[at];
+        return store?.writeAndRead ? store.writeAndRead(state) : void (await store?.write(state));
+      }),
+    );
   }
 }

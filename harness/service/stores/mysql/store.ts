@@ -23,8 +23,11 @@ export const mysql: Store = {
   lockMonitor: async (...args) => (await import("./lock-monitor.ts")).openLockMonitor(...args),
   statements: async (...args) => (await import("./session-statements.ts")).sessionStatements(...args),
   changeLog: async (...args) => (await import("./change-log.ts")).openChangeLog(...args),
-  restorable: async (...args) => (await import("./restorable.ts")).openRestorable(...args),
-  databaseList: async (...args) => (await import("./database-list.ts")).openDatabaseList(...args),
+  async restorable(url, signal, logsWrites) {
+    const databaseList = async () => (await import("./database-list.ts")).openDatabaseList(url, signal);
+    const opened = await (await import("./restorable.ts")).openRestorable(url, signal, logsWrites);
+    return Object.assign(opened, { databaseList });
+  },
   sql: {
     syntax,
     query: async (...args) => (await import("./query.ts")).readMysql(...args),

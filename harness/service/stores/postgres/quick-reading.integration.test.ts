@@ -1,10 +1,8 @@
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { countTrips } from "../../../dev/benchmarks/trip-counter.ts";
 import { opened } from "../../../dev/testing/restorable-contract.ts";
-import type { RestorableStore } from "../../../model/run/store-state.ts";
 import { Reaper } from "../../process/reaper.ts";
-import { furtherDatabases } from "../further-databases.ts";
-import { openDatabaseList } from "./database-list.ts";
+import { furtherDatabases, type OpenedDatabase } from "../further-databases.ts";
 import { startPostgres } from "./postgres.ts";
 import { openRestorable } from "./restorable.ts";
 import { withDatabase } from "./server-session.ts";
@@ -34,13 +32,18 @@ afterAll(async () => {
 });
 
 /** The first readings install the triggers and the function. */
-async function warmStore(as = url): Promise<RestorableStore> {
+async function warmStore(as = url): Promise<OpenedDatabase> {
   const store = opened(await openRestorable(as, signal));
   for (const _ of [1, 2, 3]) await store.read();
   return store;
 }
 
-async function expectAsInFull(store: RestorableStore): Promise<void> {
+async function furtherOf(store: OpenedDatabase) {
+  if (!store.databaseList) throw new Error("the store lists no databases");
+  return furtherDatabases(await store.databaseList(), new Map());
+}
+
+async function expectAsInFull(store: OpenedDatabase): Promise<void> {
   await using fresh = opened(await openRestorable(url, signal));
   const [actual, expected] = [await store.read(), await fresh.read()].map((state) => ({
     ...state,
@@ -49,7 +52,7 @@ async function expectAsInFull(store: RestorableStore): Promise<void> {
   expect(actual).toEqual(expected);
 }
 
-test("a reading takes one round trip, and a restore takes one to read and one to write", async () => {
+test("a reading takes one round trip, and a restore takes one to read and one to write and read", async () => {
   await service.query(REQUEST);
   await using store = await warmStore();
   const first = await store.read();
@@ -57,7 +60,7 @@ test("a reading takes one round trip, and a restore takes one to read and one to
   expect((await countTrips(() => store.read())).queries).toBe(1);
   await expectAsInFull(store);
   await service.query(REQUEST);
-  expect((await countTrips(() => store.write(first))).queries).toBe(2);
+  expect((await countTrips(async () => expect(await store.writeAndRead?.(first)).toEqual(first))).queries).toBe(2);
   expect((await countTrips(() => store.read())).queries).toBe(1);
   expect(await store.read()).toEqual(first);
 });
@@ -65,9 +68,11 @@ test("a reading takes one round trip, and a restore takes one to read and one to
 test.each(["open", "closed"])(
   "an empty further database is skipped until a session writes there and is %s",
   async (end) => {
-    await using further = furtherDatabases(await openDatabaseList(url, signal), new Map());
+    await using store = await warmStore();
+    await using further = await furtherOf(store);
+    const readBoth = () => Promise.all([store.read(), further.read()]);
     const first = await further.read();
-    await expect.poll(async () => (await countTrips(() => further.read())).queries, { timeout: 30_000 }).toBe(1);
+    await expect.poll(async () => (await countTrips(readBoth)).queries, { timeout: 30_000 }).toBe(1);
     expect((await countTrips(() => further.write(first))).queries).toBe(1);
     const visit = () => PostgresSession.open(withDatabase(url, "postgres"));
     await using visitor = await visit();
@@ -76,12 +81,22 @@ test.each(["open", "closed"])(
     const sessions = async () =>
       (await service.query("select from pg_stat_activity where datname = 'postgres'")).rowCount;
     await expect.poll(sessions, { timeout: 30_000 }).toBe(end === "closed" ? 1 : 2);
-    const { tables } = await further.read();
+    const [, { tables }] = await readBoth();
     await using cleaner = await visit();
     await cleaner.query("drop table fees");
     expect(tables.get("fees")?.rows.size).toBe(1);
   },
 );
+
+test("a new database is found, with a reading of the main one and without", async () => {
+  await using store = await warmStore();
+  const list = await store.databaseList?.();
+  await store.read();
+  await service.query("create database early");
+  expect(await list?.names()).toEqual(["early", "postgres"]);
+  await service.query("drop database early");
+  expect((await Promise.all([store.read(), list?.names()]))[1]).toEqual(["postgres"]);
+});
 
 test("each kind of change gives the state that a full reading gives", async () => {
   await using store = await warmStore();

@@ -6,6 +6,7 @@ import { createHash } from "node:crypto";
 import { isDeepStrictEqual } from "node:util";
 import { CELL_CHARACTERS_MAX } from "../../../model/run/large-cells.ts";
 import { SMALL_TABLE_ROWS } from "../restoring.ts";
+import type { ListedDatabase } from "./database-list.ts";
 import { literalOf } from "./literal.ts";
 import type { RestoredTable, Schema } from "./restored-schema.ts";
 import { DatabaseError, type PostgresSession } from "./session.ts";
@@ -23,7 +24,7 @@ export type Cells = readonly [string, ...(string | null)[]];
 
 interface LastReading {
   readonly snapshot: string;
-  /** The expected value of `Guards.guard`. If null, any commit forces a full read. */
+  /** The expected value of `Expressions.guard`. If null, any commit forces a full read. */
   readonly guard: string | null;
   /** The last checksum of each table in the schema. Null for a table whose writes are tracked by a trigger instead. */
   readonly marks: readonly (string | null)[];
@@ -31,22 +32,26 @@ interface LastReading {
 
 interface Changes {
   readonly snapshot: string;
+  readonly databases: readonly ListedDatabase[] | null;
   /** The next value of each sequence. */
   readonly next: readonly string[];
   /** The changed tables, with their new checksums and rows. `at` is the table's index in the schema. */
   readonly tables: readonly { readonly at: number; readonly mark: string; readonly rows: readonly Cells[] }[];
 }
 
-/** SQL expressions that detect changes that need a full read, such as a schema change. */
-interface Guards {
+/** The SQL expressions of the function that do not follow from the schema. */
+interface Expressions {
+  /** Detects a change that needs a full read, such as a schema change. */
   readonly guard: string;
   /** Whether a large table was written after the snapshot `$1`. */
   readonly hasLoggedWrites: string;
+  /** Lists the server's other databases, or is `null`. */
+  readonly listing: string;
 }
 
 export class QuickReading {
   readonly #session: PostgresSession;
-  #defined: { readonly schema: Schema; readonly guards: Guards; readonly name: string } | undefined;
+  #defined: { readonly schema: Schema; readonly expressions: Expressions; readonly name: string } | undefined;
   #isRefused = false;
 
   constructor(session: PostgresSession) {
@@ -54,17 +59,17 @@ export class QuickReading {
   }
 
   /** Creates the temporary SQL function, or replaces it if it is outdated. Call this outside a transaction. */
-  async define(schema: Schema, guards: Guards): Promise<void> {
+  async define(schema: Schema, expressions: Expressions): Promise<void> {
     const old = this.#defined;
-    if (this.#isRefused || (old?.schema === schema && isDeepStrictEqual(old.guards, guards))) return;
-    const body = bodyOf(schema, guards);
+    if (this.#isRefused || (old?.schema === schema && isDeepStrictEqual(old.expressions, expressions))) return;
+    const body = bodyOf(schema, expressions);
     const name = `pg_temp.idemproof_read_${createHash("sha256").update(body).digest("hex").slice(0, 16)}`;
     try {
       // Declare the function `stable`, so that all its queries use the caller's snapshot.
       if (name !== old?.name)
         await this.#session.query(`${old ? `drop function if exists ${old.name}` : ""};
           create function ${name}(text, text, text[]) returns json stable language plpgsql as ${literalOf(body)}`);
-      this.#defined = { schema, guards, name };
+      this.#defined = { schema, expressions, name };
     } catch (error) {
       if (!(error instanceof DatabaseError)) throw error;
       // The database user cannot create temporary functions. Fall back to full reads, which give the same result.
@@ -97,7 +102,7 @@ export class QuickReading {
  * Builds the PL/pgSQL function body. `$1` to `$3` are the fields of `LastReading`. The server plans each query only
  * once.
  */
-function bodyOf({ tables, sequences }: Schema, { guard, hasLoggedWrites }: Guards): string {
+function bodyOf({ tables, sequences }: Schema, { guard, hasLoggedWrites, listing }: Expressions): string {
   return `#variable_conflict use_column
     declare
       snapshot text := txid_current_snapshot();
@@ -108,7 +113,8 @@ function bodyOf({ tables, sequences }: Schema, { guard, hasLoggedWrites }: Guard
         if ${hasLoggedWrites} then return null; end if;
         ${tables.map(readingOf).join("\n")}
       end if;
-      return json_build_object('snapshot', snapshot, 'tables', changed, 'next', ${listOf(sequences.map(selectNextOf))});
+      return json_build_object('snapshot', snapshot, 'tables', changed, 'databases', ${listing},
+        'next', ${listOf(sequences.map(selectNextOf))});
     end`;
 }
 

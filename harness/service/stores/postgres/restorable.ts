@@ -1,13 +1,17 @@
 /** Restores a database in place, while the service keeps its connections. */
 
+import { setImmediate as nextTurn } from "node:timers/promises";
 import { SerialQueue } from "../../../core/serial-queue.ts";
-import type { RestorableStore, StoreState } from "../../../model/run/store-state.ts";
+import type { StoreState } from "../../../model/run/store-state.ts";
+import type { DatabaseList, OpenedDatabase } from "../further-databases.ts";
 import { RESTORE_LOCK_MS, type Rewrite, rewriteOf } from "../restoring.ts";
+import { type ListedDatabase, listingFor } from "./database-list.ts";
 import { restoringLargeObjects } from "./large-objects.ts";
 import { literalOf } from "./literal.ts";
 import { NO_FUNCTION } from "./quick-reading.ts";
 import { type RenewedSession, renewedSession } from "./renewed-session.ts";
 import { type RestoredTable, readSchema, type Sequence } from "./restored-schema.ts";
+import { withDatabase } from "./server-session.ts";
 import { PostgresSession } from "./session.ts";
 import { type Hidden, StateReader } from "./state-reader.ts";
 import { sqlStateOf, tryAgainOn } from "./user-tables.ts";
@@ -30,7 +34,7 @@ const NO_PRIVILEGE = "42501";
  */
 const OVERTAKEN = ["40001", "42P01"];
 
-export async function openRestorable(url: string, signal: AbortSignal): Promise<RestorableStore | string> {
+export async function openRestorable(url: string, signal: AbortSignal): Promise<OpenedDatabase | string> {
   const sessions = await renewedSession(() => PostgresSession.open(url, { signal, name: "idemproof-checkpoints" }));
   const session = await sessions.current();
   try {
@@ -38,7 +42,7 @@ export async function openRestorable(url: string, signal: AbortSignal): Promise<
     // Disable sequence caches, because values cached by the service's sessions would survive a restore.
     for (const { stored, isCached } of (await readSchema(session)).sequences)
       if (isCached) await session.query(`alter sequence ${stored} cache 1`);
-    return new RestorableDatabase(sessions, session);
+    return new RestorableDatabase(sessions, session, (name) => openRestorable(withDatabase(url, name), signal));
   } catch (error) {
     await sessions[Symbol.asyncDispose]();
     if (sqlStateOf(error) !== NO_PRIVILEGE) throw error;
@@ -46,14 +50,17 @@ export async function openRestorable(url: string, signal: AbortSignal): Promise<
   }
 }
 
-class RestorableDatabase implements RestorableStore {
+class RestorableDatabase implements OpenedDatabase {
+  readonly #open: DatabaseList["open"];
   readonly #sessions: RenewedSession;
   /** Each reading builds on the one before it. */
   readonly #queue = new SerialQueue();
   #session: PostgresSession;
   #reader: StateReader;
+  #listing: string | undefined;
 
-  constructor(sessions: RenewedSession, session: PostgresSession) {
+  constructor(sessions: RenewedSession, session: PostgresSession, open: DatabaseList["open"]) {
+    this.#open = open;
     this.#sessions = sessions;
     this.#session = session;
     this.#reader = new StateReader(session);
@@ -63,9 +70,14 @@ class RestorableDatabase implements RestorableStore {
     return this.#attempt(async () => (await this.#reader.readQuickly()) ?? this.#readInFull());
   }
 
-  write(state: StoreState): Promise<void> {
+  async write(state: StoreState): Promise<void> {
+    await this.writeAndRead(state);
+  }
+
+  writeAndRead(state: StoreState): Promise<StoreState> {
     return this.#attempt(async () => {
-      const present = (await this.#reader.readQuickly(BEGIN)) ?? (await this.#reader.read());
+      const quick = await this.#reader.readQuickly(BEGIN);
+      const present = quick ?? (await this.#reader.read());
       const { tables, sequences } = this.#reader.schema;
       const ofTables = tables.flatMap((table) => {
         const rewrite = rewriteOf(present.tables.get(table.name), state.tables.get(table.name));
@@ -83,15 +95,43 @@ class RestorableDatabase implements RestorableStore {
       const ofViews = this.#reader.hidden.views.flatMap(({ stored, mark }) =>
         marks.get(stored) === mark ? [] : `refresh materialized view ${stored}`,
       );
-      await this.#session.query(
-        [...ofTables, ...ofObjects, ...ofViews, ...ofSequences, ...this.#reader.tidying, "commit"].join(";"),
-      );
+      const statements = [...ofTables, ...ofObjects, ...ofViews, ...ofSequences, ...this.#reader.tidying, "commit"];
+      if (quick) return (await this.#reader.readQuickly(...statements)) ?? this.#readInFull();
+      // The full reading may have outdated the function of quick readings.
+      await this.#session.query(statements.join(";"));
+      return this.#readInFull();
     });
+  }
+
+  async databaseList(): Promise<DatabaseList> {
+    this.#listing = await listingFor(await this.#sessions.current());
+    let found: readonly ListedDatabase[] = [];
+    return {
+      names: async () => {
+        found = await this.#databases();
+        return found.map(({ name }) => name);
+      },
+      visitsOf: (name) => found.find((one) => one.name === name)?.visits ?? undefined,
+      open: this.#open,
+      [Symbol.asyncDispose]: async () => undefined,
+    };
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
     await this.#reader[Symbol.asyncDispose]();
     await this.#sessions[Symbol.asyncDispose]();
+  }
+
+  /** A checkpoint reads all stores at once. So this lets a reading go first, and takes the list that comes with it. */
+  async #databases(): Promise<readonly ListedDatabase[]> {
+    const askedAt = performance.now();
+    await nextTurn();
+    return this.#queue.run(async () => {
+      const { listed } = this.#reader;
+      if (listed && listed.at >= askedAt) return listed.databases;
+      const session = await this.#sessions.current();
+      return (await session.query({ name: "databases", text: `select ${this.#listing} as list` })).rows[0].list;
+    });
   }
 
   async #readInFull(): Promise<StoreState> {
@@ -106,7 +146,7 @@ class RestorableDatabase implements RestorableStore {
     return this.#queue.run(async () => {
       await this.#followSession();
       return tryAgainOn([...OVERTAKEN, ...NO_FUNCTION], async () => {
-        await this.#reader.prepare();
+        await this.#reader.prepare(this.#listing);
         return work().catch(async (error: unknown) => {
           await this.#session.query("rollback");
           throw error;

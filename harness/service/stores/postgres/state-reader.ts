@@ -5,6 +5,7 @@ import { tableOf, withRowMap } from "../../../model/run/table-state.ts";
 import { typesOf } from "../column-types.ts";
 import { LOGGED_WRITES_MAX, SharedRows, SMALL_TABLE_ROWS, worthWatching } from "../restoring.ts";
 import { RowBudget, type TableSize } from "../row-budget.ts";
+import type { ListedDatabase } from "./database-list.ts";
 import { KnownTable } from "./known-table.ts";
 import {
   COUNT_LARGE_OBJECTS,
@@ -53,6 +54,8 @@ const BATCH_ROWS = 10_000;
 export class StateReader implements AsyncDisposable {
   schema: Schema = { tables: [], sequences: [], idTables: new Map() };
   hidden: Hidden = { views: [], largeObjects: [] };
+  /** The other databases that came with the latest quick reading, and the `performance.now()` at which it began. */
+  listed: { readonly databases: readonly ListedDatabase[]; readonly at: number } | undefined;
   readonly #session: PostgresSession;
   readonly #known = new Map<string, Known>();
   readonly #log: WriteLog;
@@ -77,13 +80,13 @@ export class StateReader implements AsyncDisposable {
     this.#quick = new QuickReading(session);
   }
 
-  /** Call this method before the transaction in which `read` runs. */
-  async prepare(): Promise<void> {
+  /** Call this method before the transaction in which `read` runs. `listing` is the SQL that fills `listed`. */
+  async prepare(listing = "null"): Promise<void> {
     const unwatched = this.schema.tables.filter(({ name }) => this.#known.get(name)?.trigger === undefined);
     await this.#log.watch(worthWatching(unwatched, ({ name }) => this.#tables.get(name)?.rows.size ?? 0));
     if (this.#snapshot === "") return;
     const guard = `concat((${SCHEMA_MARK}), ${this.#guard})`;
-    await this.#quick.define(this.schema, { guard, hasLoggedWrites: this.#log.hasWrites });
+    await this.#quick.define(this.schema, { guard, hasLoggedWrites: this.#log.hasWrites, listing });
   }
 
   /** Runs the statements of `before`, and reads in the same round trip. Null: the change needs `read`. */
@@ -93,8 +96,10 @@ export class StateReader implements AsyncDisposable {
       return known?.trigger === undefined ? (known?.mark ?? "unknown") : null;
     });
     const last = { snapshot: this.#snapshot, guard: this.#guardValue, marks };
+    const at = performance.now();
     const found = await this.#quick.since(this.schema, last, before);
     if (found === null) return null;
+    if (found.databases) this.listed = { databases: found.databases, at };
     const changed = found.tables.map((one) => ({ ...one, table: this.schema.tables[one.at] as RestoredTable }));
     await this.#budget.admit(changed.map(({ table, rows }) => this.#sizeOf(table, rows.length)));
     for (const { table, mark, rows } of changed)

@@ -21,7 +21,6 @@ export const postgres: Store = {
   statements: async (...args) => (await import("./session-statements.ts")).sessionStatements(...args),
   changeLog: async (...args) => (await import("./change-log.ts")).openChangeLog(...args),
   restorable: async (url, signal) => (await import("./restorable.ts")).openRestorable(url, signal),
-  databaseList: async (...args) => (await import("./database-list.ts")).openDatabaseList(...args),
   rowSecurity: async (...args) => (await import("./row-security.ts")).openRowSecurity(...args),
   sql: {
     syntax,

@@ -38,7 +38,7 @@ export async function sendAs(
   leavesJob = false,
 ): Promise<Sent> {
   if (copy !== recorded && isSealed(recorded)) return { problem: NO_SIGNER };
-  const before = await target.state.checkpoint();
+  const before = await target.state.present();
   requests.set(name, { ...copy, name });
   play.forget(name);
   const { length: stepCount } = target.gate.observed;
