@@ -126,6 +126,23 @@ test("each kind of change gives the state that a full reading gives", async () =
   }
 });
 
+test("a table that was large for a while is read in one round trip again", async () => {
+  await using store = await warmStore();
+  const first = await store.read();
+  for (const _ of [1, 2]) {
+    for (const rows of [2100, 1, 1]) {
+      await service.query(`insert into unused select generate_series(1, ${rows})`);
+      await expectAsInFull(store);
+    }
+    await store.write(first);
+    await service.query(REQUEST);
+    await store.read();
+    await service.query("insert into unused values (1)");
+    expect((await countTrips(() => store.read())).queries).toBe(1);
+    await expectAsInFull(store);
+  }
+});
+
 test("a user who may not create temporary functions gets the same state", async () => {
   await service.query(`create user plain password 'plain' in role pg_read_all_data;
     grant set on parameter session_replication_role to plain; revoke temporary on database idemproof from public`);

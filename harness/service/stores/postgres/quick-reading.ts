@@ -43,8 +43,8 @@ interface Changes {
 interface Expressions {
   /** Detects a change that needs a full read, such as a schema change. */
   readonly guard: string;
-  /** Whether a large table was written after the snapshot `$1`. */
-  readonly hasLoggedWrites: string;
+  /** Selects the table's `id` for each logged write after the snapshot `$1`. */
+  readonly loggedWrites: string;
   /** Lists the server's other databases, or is `null`. */
   readonly listing: string;
 }
@@ -102,7 +102,8 @@ export class QuickReading {
  * Builds the PL/pgSQL function body. `$1` to `$3` are the fields of `LastReading`. The server plans each query only
  * once.
  */
-function bodyOf({ tables, sequences }: Schema, { guard, hasLoggedWrites, listing }: Expressions): string {
+function bodyOf({ tables, sequences }: Schema, { guard, loggedWrites, listing }: Expressions): string {
+  const isUnscanned = `$3[array_position('{${tables.map(({ id }) => id)}}'::text[], id)] is null`;
   return `#variable_conflict use_column
     declare
       snapshot text := txid_current_snapshot();
@@ -110,7 +111,7 @@ function bodyOf({ tables, sequences }: Schema, { guard, hasLoggedWrites, listing
     begin
       if snapshot <> $1 then
         if $2 is null or ${guard} <> $2 then return null; end if;
-        if ${hasLoggedWrites} then return null; end if;
+        if exists(select from (${loggedWrites}) logged where ${isUnscanned}) then return null; end if;
         ${tables.map(readingOf).join("\n")}
       end if;
       return json_build_object('snapshot', snapshot, 'tables', changed, 'databases', ${listing},

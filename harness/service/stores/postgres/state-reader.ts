@@ -26,7 +26,7 @@ interface Known {
   readonly definition: string;
   /** The checksum of the last scan, or null if the log has shown a write since then. */
   mark: string | null;
-  /** The version of the table's write log trigger. */
+  /** The version of the table's write log trigger. Undefined while the table is scanned. */
   trigger: string | undefined;
 }
 
@@ -86,7 +86,7 @@ export class StateReader implements AsyncDisposable {
     await this.#log.watch(worthWatching(unwatched, ({ name }) => this.#tables.get(name)?.rows.size ?? 0));
     if (this.#snapshot === "") return;
     const guard = `concat((${SCHEMA_MARK}), ${this.#guard})`;
-    await this.#quick.define(this.schema, { guard, hasLoggedWrites: this.#log.hasWrites, listing });
+    await this.#quick.define(this.schema, { guard, loggedWrites: this.#log.newWrites, listing });
   }
 
   /** Runs the statements of `before`, and reads in the same round trip. Null: the change needs `read`. */
@@ -136,7 +136,7 @@ export class StateReader implements AsyncDisposable {
 
   /** SQL statements that delete the write log entries that were already read. */
   get tidying(): readonly string[] {
-    return [...this.#known.values()].some(({ trigger }) => trigger) ? [this.#log.forgetting(this.#snapshot)] : [];
+    return this.#log.forgetting(this.#snapshot);
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
@@ -183,7 +183,11 @@ export class StateReader implements AsyncDisposable {
       else if (written !== undefined) updates.push(await this.#readWritten(table, known, written));
     }
     for (const update of [...updates, ...(await this.#scan(scanned))]) update();
-    for (const { name, id } of this.schema.tables) (this.#known.get(name) as Known).trigger = marks.get(id);
+    for (const table of this.schema.tables) {
+      const known = this.#known.get(table.name) as Known;
+      // Scan a table that has become small again, because each logged write needs a full reading.
+      known.trigger = this.#isSmall(table, known.table.state.rows.size) ? undefined : marks.get(table.id);
+    }
     this.#collectTables();
   }
 

@@ -72,14 +72,14 @@ export class WriteLog implements AsyncDisposable {
     return this.#isMade ? [this.#triggers] : [];
   }
 
-  /** A condition: the log has a write that the snapshot `$1` did not see. It is valid while `guards` stay the same. */
-  get hasWrites(): string {
-    return this.#hasTriggers ? `exists(${this.#writes})` : "false";
+  /** Selects the table's `id` for each write that the snapshot `$1` did not see. It is valid while `guards` stay the same. */
+  get newWrites(): string {
+    return this.#hasTriggers ? this.#writes : "select '' as id where false";
   }
 
-  /** Returns a statement that deletes the log entries that a read with this snapshot has seen. */
-  forgetting(snapshot: string): string {
-    return `delete from ${this.#name}.writes where xid < txid_snapshot_xmin('${snapshot}')`;
+  /** Returns statements that delete the log entries that a read with this snapshot has seen. */
+  forgetting(snapshot: string): readonly string[] {
+    return this.#hasTriggers ? [`delete from ${this.#name}.writes where xid < txid_snapshot_xmin('${snapshot}')`] : [];
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
