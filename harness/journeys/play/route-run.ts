@@ -24,6 +24,7 @@ import { missedGap } from "../../model/run/trial-situation.ts";
 import { isExtra } from "../../model/run/wrong-place.ts";
 import { redacted } from "../../model/target/secrets.ts";
 import { candidateIdOf, type PlannedTrial } from "../plans/planned-trial.ts";
+import { learnSlowPolls } from "./background/slow-polls.ts";
 import { probeCalls } from "./baselines/doubled-calls.ts";
 import { learnKeptTimes } from "./baselines/kept-times.ts";
 import { CandidateLog, type CandidateName } from "./candidate-log.ts";
@@ -356,6 +357,7 @@ export class RouteRun {
 
   /** Reruns a suspicious trial after a control run, with all waits. Only this confirmation can fail a route. */
   async confirm(plan: TrialPlan, first?: Played): Promise<Played | null> {
+    if (!first?.review.isFinal) await learnSlowPolls(this.setting);
     await this.control();
     if (first) await this.probeCalls(first.review.places);
     const second = await secondPlay(this.player, plan, first);

@@ -68,6 +68,8 @@ export class Polls {
   skipsSlowOnes = false;
   /** When polling timers were last brought forward. A gap around that moment does not show an interval. */
   firedAt = -Infinity;
+  /** When the service last sent a statement that is no known poll. */
+  unknownAt = -Infinity;
   readonly #polls = new Map<string, Poll>();
   /** The polls that have found work. */
   readonly #fruitful = new Set<Poll>();
@@ -205,7 +207,10 @@ export class Polls {
         sentAt: at,
       });
     const poll = this.#polls.get(name);
-    if (poll === undefined) return;
+    if (poll === undefined) {
+      this.unknownAt = at;
+      return;
+    }
     if (isIdle) poll.idleResults.add(result);
     else if (!poll.idleResults.has(result)) this.#fruitful.add(poll);
     if (recurs || this.#fruitful.has(poll)) poll.isChore = false;
@@ -218,6 +223,13 @@ export class Polls {
       return;
     }
     if (poll.idleResults.has(result) && at - gapMs > this.firedAt) noteGap(poll, gapMs);
+  }
+
+  /** Takes over the SQL polls of another environment. A Redis command may name its process, and so never come here. */
+  adopt(other: Polls): void {
+    for (const [name, poll] of other.#polls)
+      if (!poll.namesKeys && other.isQuick(name) && !this.isQuick(name))
+        this.#polls.set(name, { ...poll, idleResults: new Set(poll.idleResults), lanes: new PollLanes() });
   }
 
   noteFruitless(name: string, statement: Statement): void {

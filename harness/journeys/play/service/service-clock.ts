@@ -14,7 +14,7 @@ import type { Origin } from "./origin.ts";
 const REAL = { share: 0.1, mostMs: 50 };
 /** To wait this long costs less than to fire a poll. */
 const SHORT_MS = 15;
-/** A busy process is asked again after this share of the silence so far, so that a long task gets few questions. */
+/** A busy process is asked again after this share of the time since the last activity, so that a long task gets few questions. */
 const AGAIN = { share: 0.125, mostMs: 50 };
 const ANSWER_MS = 1_000;
 
@@ -116,25 +116,22 @@ export class ServiceClock implements Disposable {
   }
 
   async #prove(silence: Silence, ms: number): Promise<void> {
-    const { gate } = this.#target;
+    const { gate, polls } = this.#target;
     const realMs = Math.min(REAL.share * (ms - SHORT_MS), REAL.mostMs);
     for (let skipMs = 0; gate.activeAt === silence.since && !gate.isAsked && !gate.keepsRealTime; ) {
       const { silentMs } = gate;
       const names = this.#sockets?.names() ?? [];
       const answers = await this.#ask(names, skipMs);
       const idle = answers.filter((one) => !one.isBusy);
-      this.#askAt = performance.now() + (names.length > 0 ? Math.min(AGAIN.share * silentMs, AGAIN.mostMs) : ms);
+      const againMs = Math.min(AGAIN.share * Math.min(silentMs, performance.now() - polls.firedAt), AGAIN.mostMs);
+      this.#askAt = performance.now() + (names.length > 0 ? againMs : ms);
       if (skipMs > 0) {
         if (idle.filter(({ hasSkipped }) => hasSkipped).length === names.length) silence.skippedMs += skipMs;
         skipMs = 0;
         await sleep(1);
         continue;
       }
-      if (names.length === 0 || silentMs >= ms) return;
-      if (idle.length < names.length) {
-        if (silence.skippedMs > 0) this.#askAt = 0;
-        return;
-      }
+      if (names.length === 0 || idle.length < names.length || silentMs >= ms) return;
       const least = (field: "timerMs" | "pollMs" | "periodMs"): number =>
         Math.min(...idle.map((one: Idle) => one[field]));
       const untilTimerMs = silentMs + least("timerMs");

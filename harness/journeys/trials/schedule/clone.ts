@@ -48,6 +48,7 @@ export class Clone {
   /** Takes over the recording, or resolves to the reason why it cannot. The stores are then in an undefined state. */
   async open(all: readonly JourneyRequest[]): Promise<string | undefined> {
     const { service, target } = this.#own;
+    target.polls.adopt(this.#first.target.polls);
     const obstacle = obstacleOf(this.#first, all);
     if (obstacle !== undefined) return obstacle;
     const { origin } = target;

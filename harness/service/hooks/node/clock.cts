@@ -59,7 +59,14 @@ function startClock(): void {
     "refresh",
     (_, timer) => known.has(timer as Timer) && pending.add(timer as Timer),
   );
-  after(AbortSignal, "timeout", ([ms]) => track(setUnseen(() => undefined, Number(ms)).unref()));
+  const deadlines = new WeakMap<object, NodeJS.Timeout>();
+  after(AbortSignal, "timeout", ([ms], signal) => {
+    const twin = setUnseen(() => undefined, Number(ms)).unref();
+    deadlines.set(signal as object, twin);
+    track(twin);
+  });
+  // The deadline of a call outlives that call, which shows in its connection.
+  after(globalThis, "fetch", ([, options]) => clearTimeout(deadlines.get((options as { signal: object })?.signal)));
   listen(`${process.pid}.clock`, (socket) => {
     socket.on("data", (data) => safely(() => answer(JSON.parse(String(data)), (one) => socket.write(one))));
     socket.on("end", () => socket.end());
