@@ -43,8 +43,9 @@ export interface Hidden {
   readonly largeObjects: readonly LargeObject[];
 }
 
+/** The bound on `oid` leaves out the system's objects, so that the server can use an index. */
 const VIEWS = `select oid::regclass::text as stored, xmin::text as mark from pg_class
-  where relkind = 'm' and relispopulated order by oid`;
+  where oid >= 16384 and relkind = 'm' and relispopulated order by oid`;
 
 const UNUSED = "select array(select id::text from unnest($1::oid[]) id where pg_relation_size(id) = 0) as ids";
 
