@@ -5,7 +5,6 @@
  */
 
 import { join, resolve } from "node:path";
-import { setTimeout as sleep } from "node:timers/promises";
 import { Journal } from "../../history/journal.ts";
 import { removedAtEnd } from "../../history/removed-at-end.ts";
 import { emptyOf, makeLogs, ReportDirectory, RUN_FILES } from "../../history/report-directory.ts";
@@ -17,7 +16,6 @@ import { newRunId } from "../../model/run/run-id.ts";
 import type { JourneyFile } from "../../model/target/journeys.ts";
 import { secretsOf } from "../../model/target/secrets.ts";
 import type { Target } from "../../model/target/target.ts";
-import { BACKGROUND_MS } from "../../operations/run/calibration/calibrate.ts";
 import { type Environments, type EnvironmentsOptions, openEnvironments } from "../../operations/run/environments.ts";
 import { openStage, type Stage } from "../../operations/run/stage.ts";
 import { serversIn, urlOf } from "../../service/backend.ts";
@@ -92,8 +90,6 @@ export class StartedService implements AsyncDisposable {
     record?: (stage: Stage, target: RestorableTarget) => Promise<RecordedTest>,
   ): Promise<RecordedTest | undefined> {
     const { signal, directory } = this.#options;
-    // Waits, so that the last statements of the start and of the ready checks are not mistaken for background polling.
-    await sleep(BACKGROUND_MS, undefined, { signal });
     // Creates a temporary history file, because `openStage` requires one. Recording writes nothing to it.
     const path = join(directory, "history.ndjson");
     using _ = removedAtEnd(path);

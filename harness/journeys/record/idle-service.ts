@@ -6,8 +6,11 @@ import type { RestorableTarget } from "../play/service/restorable-target.ts";
 import type { Checkpoint } from "../play/state/checkpoint.ts";
 import type { RecordedTest } from "./record-test.ts";
 
-/** For how long the idle service is observed. The longer time is for a poll that came only once. */
-const OBSERVE_MS = { least: 1_200, most: 2_400 };
+/**
+ * The statements of the first `start` ms may belong to the start. The watch ends at `least`, or at `most` if a poll
+ * came only once. `slow-polls.ts` finds slower polls.
+ */
+const OBSERVE_MS = { start: 600, least: 1_800, most: 3_000 };
 
 export interface IdleService {
   readonly start: Checkpoint;
@@ -40,8 +43,10 @@ export async function observeIdle(
     const changes = target.state.changes(before, await target.state.checkpoint());
     return differencesBetween(changes, [], {}).map(siteOfDifference);
   };
+  const end = performance.now() + leastMs;
+  await target.clock.untilStarted(OBSERVE_MS.start);
   target.gate.isUnasked = true;
-  const early = await sitesDuring(() => target.waits.pass(leastMs));
+  const early = await sitesDuring(() => target.waits.pass(end - performance.now()));
   const isKnown = (): boolean => early.length === 0 && !target.polls.hasUnknownPeriod;
   const late = await sitesDuring(() => until(isKnown, OBSERVE_MS.most - OBSERVE_MS.least));
   await target.clock.learnPolls();

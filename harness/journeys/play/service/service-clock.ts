@@ -6,6 +6,7 @@ import { setImmediate as nextTurn, setTimeout as sleep } from "node:timers/promi
 import { withTimeLimit } from "../../../http/burst/time-limit.ts";
 import { type Answer, ClockSockets, type Idle } from "../../../service/hooks/clock-sockets.ts";
 import type { RunContext } from "../../../service/run-context.ts";
+import { until } from "../../../service/until.ts";
 import type { Polls } from "../background/polls.ts";
 import type { Gate } from "../gate/gate.ts";
 import type { Origin } from "./origin.ts";
@@ -42,6 +43,9 @@ export class ServiceClock implements Disposable {
   readonly #target: Clocked;
   readonly #sockets: ClockSockets | undefined;
   #silence: Silence = { since: 0, skippedMs: 0, needsRealPolls: false, firings: 0 };
+  #isLearning = true;
+  /** When the next timer that is no poll was due, at the latest proof. */
+  #nextTimerAt = 0;
   #askAt = 0;
   #turn = 0;
 
@@ -57,10 +61,21 @@ export class ServiceClock implements Disposable {
     return this.#isOn ? Math.max(1, this.#askAt - performance.now()) : Infinity;
   }
 
+  /** Waits for `ms`, or until the processes show that only their polls will run in that time. */
+  async untilStarted(ms: number): Promise<void> {
+    const end = performance.now() + ms;
+    const hasStarted = (): boolean => {
+      this.proveSilence(end - this.#target.gate.activeAt);
+      return this.#nextTimerAt >= end;
+    };
+    await until(hasStarted, ms);
+  }
+
   /** Call this at the end of the idle time. A timer that has sent statements at its turns then counts as a poll. */
   async learnPolls(): Promise<void> {
     this.#begin(async () => void (await this.#ask(this.#sockets?.names() ?? [], 0)));
     if (this.asking) await withTimeLimit(this.asking, ANSWER_MS);
+    this.#isLearning = false;
   }
 
   /** Tries to prove that the service stays silent for `ms` after its last activity. The gate gets the proof. */
@@ -102,7 +117,7 @@ export class ServiceClock implements Disposable {
     const { gate, polls, origin } = this.#target;
     if (gate.keepsRealTime || gate.heldPolls || gate.pollsWaitFor || origin.hasDelayedJobs) return false;
     // The interval of a poll is learnt in real time.
-    return !(gate.isUnasked && polls.hasUnknownPeriod);
+    return !this.#isLearning || (gate.isUnasked && !polls.hasUnknownPeriod);
   }
 
   #begin(work: (silence: Silence) => Promise<void>): void {
@@ -136,7 +151,10 @@ export class ServiceClock implements Disposable {
         Math.min(...idle.map((one: Idle) => one[field]));
       const untilTimerMs = silentMs + least("timerMs");
       const untilPollMs = silentMs + least("pollMs") + (silence.needsRealPolls ? 0 : silence.skippedMs);
-      if (silentMs >= realMs) gate.proof = { since: silence.since, ms: Math.min(untilTimerMs, untilPollMs) };
+      if (silentMs >= realMs) {
+        gate.proof = { since: silence.since, ms: Math.min(untilTimerMs, untilPollMs) };
+        this.#nextTimerAt = silence.since + untilTimerMs;
+      }
       const isWorthIt = untilPollMs < ms && ms <= untilTimerMs && ms - silentMs > SHORT_MS;
       if (!isWorthIt || silence.needsRealPolls || !this.#maySkip) return;
       skipMs = least("periodMs");
@@ -149,7 +167,7 @@ export class ServiceClock implements Disposable {
     const silence = this.#silence;
     const hasFired = polls.firedAt > silence.since;
     if (skipMs > 0) polls.firedAt = performance.now();
-    const answers = await Promise.all(names.map((name) => sockets.ask(name, { skipMs, learns: gate.isUnasked })));
+    const answers = await Promise.all(names.map((name) => sockets.ask(name, { skipMs, learns: this.#isLearning })));
     for (const answer of answers) silence.needsRealPolls ||= hasFired && !answer.isBusy && answer.hasReadTime;
     const fresh = answers.flatMap(({ recurring = [] }) => recurring).filter((site) => !sockets.polls.includes(site));
     // An early call to a dependency would count as a further effect.

@@ -51,7 +51,7 @@ import { webhookNotes } from "./webhook-notes.ts";
 import { learnWithoutWrites } from "./without-writes.ts";
 
 /** How long to watch for statements that the target sends on a timer. */
-export const BACKGROUND_MS = 600;
+const BACKGROUND_MS = 600;
 
 /** What a run will do after its calibration. */
 export interface PlannedRun {
