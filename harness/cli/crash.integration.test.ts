@@ -2,7 +2,7 @@ import { randomUUID } from "node:crypto";
 import { readFile, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import { idemproof } from "../dev/testing/command.ts";
+import { type CommandOptions, idemproof, runProcess } from "../dev/testing/command.ts";
 import { leftAfter, TEST_RUN } from "../dev/testing/processes.ts";
 import { inSmallHeap, moduleAt } from "../dev/testing/small-heap.ts";
 import { studioTarget } from "../dev/testing/studio-target.ts";
@@ -12,6 +12,11 @@ import { temporaryFiles } from "../dev/testing/temporary-files.ts";
 const RUN = ["run", "--quick", "--only", "retry-after-answer", "--report-dir", "out"];
 const BUG = "this is a bug in Idemproof, please report it: planted with [redacted]";
 const ERROR = 'new Error("planted with alice-token")';
+
+/** Starts the command line without its bundle, so that a script can change its modules. */
+function unbundled(args: readonly string[], options: CommandOptions) {
+  return runProcess(process.execPath, [join(import.meta.dirname, "start.js"), ...args], options);
+}
 
 /** A script for `--import`. It runs `bug` right after the first response is recorded, before it reaches the disk. */
 function afterFirstResponse(bug: string): string {
@@ -42,7 +47,7 @@ test.each([
   { tags: "linux" },
   async (_, bug, options) => {
     const { left, ...place } = await planted(afterFirstResponse(bug), options);
-    const { code, stderr } = await idemproof([...RUN, "target.yaml"], place);
+    const { code, stderr } = await unbundled([...RUN, "target.yaml"], place);
     expect(stderr).toContain(BUG);
     expect(stderr).not.toContain("alice-token");
     expect(code).toBe(5);
@@ -72,7 +77,7 @@ test.each([
   const target = studioTarget("hours", { NODE_OPTIONS: "" });
   const start = { ...target.start, toxiproxy: false };
   await writeFile(join(place.directory, "target.yaml"), JSON.stringify({ ...target, start }));
-  const { code, stdout, stderr } = await idemproof(["run", "target.yaml", "--quick", "--report-dir", "out"], place);
+  const { code, stdout, stderr } = await unbundled(["run", "target.yaml", "--quick", "--report-dir", "out"], place);
   const read = (name: string) => readFile(join(place.directory, "out", name), "utf8");
   for (const text of [stdout, ...(await Promise.all(["report.md", "report.html", "junit.xml"].map(read)))])
     expect(text).toContain("changed twice");
@@ -119,6 +124,6 @@ test("a run that fails still exits when its working folder was deleted meanwhile
     setTimeout(() => process.kill(process.pid, "SIGKILL"), 50_000).unref();
     ${afterFirstResponse(`rmSync(${JSON.stringify(working)}, { recursive: true, force: true })`)}`);
   const args = [...RUN, target, "--no-minimise", "--report-dir", join(target, "out")];
-  const { code, stderr } = await idemproof(args, { directory: working, env });
+  const { code, stderr } = await unbundled(args, { directory: working, env });
   expect(code, stderr).toBe(1);
 });

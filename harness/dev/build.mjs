@@ -6,6 +6,7 @@ import { spawnSync } from "node:child_process";
 import { createHash } from "node:crypto";
 import { chmodSync, cpSync, existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { bundle } from "./bundle.mjs";
 
 const STAMP = join("dist", ".stamp");
 const SETTINGS = ["package.json", "package-lock.json", "tsconfig.json", "node_modules/typescript/package.json"];
@@ -52,6 +53,7 @@ if (!existsSync(STAMP) || readFileSync(STAMP, "utf8") !== stamp()) {
   } else compile([]);
   writeFileSync(join("dist", ".npmignore"), NOT_PACKED);
   for (const path of python) cpSync(path, join("dist", path));
+  await bundle();
   chmodSync("dist/harness/cli/main.js", 0o755);
   writeFileSync(STAMP, stamp());
 }

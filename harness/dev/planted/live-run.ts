@@ -21,7 +21,7 @@ hearEvents();
 plantAtPostgres();
 plantAtMocks(planter);
 process.once("exit", () => writeFileSync(evidenceFile, JSON.stringify(planter.evidence)));
-await import("../../cli/main.ts");
+await import("../../cli/start.ts");
 
 function hearEvents(): void {
   const { announce } = Journal.prototype;

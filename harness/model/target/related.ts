@@ -2,7 +2,7 @@
 import { z } from "zod";
 import { grouped } from "../../core/grouped.ts";
 import { headers, jsonObject, path, pointer, text } from "./schema-text.ts";
-import { type Setup, setup } from "./setup.ts";
+import { setup } from "./setup.ts";
 import { webhooksOf } from "./target-dependencies.ts";
 
 /** The settings with which a group in `related` can list its requests and messages. */
@@ -127,12 +127,4 @@ export function groupsText(outlines: readonly GroupOutline[]): string {
   const byPlural = grouped(outlines, ({ kind }) => PLURALS[kind]);
   const texts = [...byPlural].map(([plural, own]) => `${plural} (${own.map(({ name }) => name).join(", ")})`);
   return new Intl.ListFormat("en").format(texts);
-}
-
-/** Collects the setup and read requests of all groups, so that their headers can be searched for secrets. */
-export function requestsOfGroups(related: Readonly<Record<string, GroupFile>> = {}): readonly Setup[string][] {
-  return Object.values(related).flatMap(({ setup: steps = {}, read: request }) => [
-    ...Object.values(steps),
-    ...(typeof request === "object" ? [{ request }] : []),
-  ]);
 }

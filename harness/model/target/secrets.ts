@@ -1,7 +1,7 @@
 /**
  * Keeps secrets out of histories, logs, and reports. Secrets are passwords in URLs, the values of headers that identify
  * callers, and everything that a target file takes from the environment. A value that is also a caller's name is public
- * already and stays readable.
+ * already and stays readable. The reaper loads this file, so it imports no schema.
  */
 
 import { hideInBugs } from "../../core/bug.ts";
@@ -13,10 +13,9 @@ import { isSecretName, LOGIN_COOKIE, LOGIN_SECRET, PUBLIC_HEADER, SECRET_HEADER 
 import type { Login } from "./caller.ts";
 import type { Headers, Outcome } from "./operation.ts";
 import { forgetSeen, hashed, withHashesAt, withoutSeen } from "./personal-data.ts";
-import { requestsOfGroups } from "./related.ts";
+import type { Setup } from "./setup.ts";
 import { isShortSecret, type ShortSecret, withoutShortSecrets } from "./short-secrets.ts";
 import type { TargetFile } from "./target.ts";
-import { webhooksOf } from "./target-dependencies.ts";
 import { forgetTokens, noteTokenNews, withoutTokens } from "./tokens.ts";
 
 /** The minimum length of a secret. A shorter one would also match and redact unrelated text. */
@@ -145,7 +144,7 @@ function rawSecrets(file: TargetFile): readonly string[] {
       valuesOf(request.headers, (name) => SECRET_HEADER.test(name)),
     ),
     ...Object.values(operations).flatMap(({ sign }) => (sign === undefined ? [] : [sign.secret])),
-    ...webhooksOf(file).map(({ secret }) => secret),
+    ...Object.values(file.dependencies ?? {}).flatMap(({ webhook }) => webhook?.secret ?? []),
     ...sources.flatMap((source) => {
       if ("http" in source) return valuesOf(source.headers, (name) => !PUBLIC_HEADER.test(name));
       return "on" in source ? [source.on].flat().flatMap(passwordIn) : [];
@@ -275,4 +274,12 @@ export function redactedOutcome(
     headers: Object.fromEntries(headers),
     body: { ...outcome.body, text, ...(outline && { outline }) },
   };
+}
+
+/** The setup and read requests of all groups, whose headers may hold secrets. */
+function requestsOfGroups(related: TargetFile["related"] = {}): readonly Setup[string][] {
+  return Object.values(related).flatMap(({ setup: steps = {}, read: request }) => [
+    ...Object.values(steps),
+    ...(typeof request === "object" ? [{ request }] : []),
+  ]);
 }
