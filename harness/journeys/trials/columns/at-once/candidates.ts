@@ -1,13 +1,12 @@
 /**
- * Plans races between a background job and its own next run. It also picks the point at which pausing a request most
- * likely reveals a race. The other trials with pauses, and the bursts of concurrent requests, are built in `plans/`.
+ * Plans races between a background job and its own next run. The other trials with pauses, and the bursts of concurrent
+ * requests, are built in `plans/`.
  */
 
 import { implied } from "../../../../model/run/candidates.ts";
-import { type PlannedTrial, settled, toPlay } from "../../../plans/planned-trial.ts";
+import { type PlannedTrial, settled } from "../../../plans/planned-trial.ts";
 import {
   afterFirstEffect,
-  conflicts,
   type Handler,
   holdTrial,
   loopRuleOf,
@@ -15,29 +14,6 @@ import {
 } from "../../../plans/route-plans.ts";
 
 const SAME_CLAIM = implied("job-keeps-its-claim", "the job has committed nothing since an earlier pause");
-
-/**
- * Finds the pause that most likely shows a check-then-act race. The check is a read of a table that the request writes,
- * except the tables in `records` (logs, caches, and keys). The pause comes after the last check before the request goes
- * on to write, lock, or call. If the request has no check, the result is the first pause.
- */
-export function likeliestHold(plans: readonly PlannedTrial[], handler: Handler, records: readonly string[]) {
-  const { points } = handler;
-  const acts = ({ at, isLocking }: ObservedStep): boolean => at.kind === "write" || at.kind === "call" || !!isLocking;
-  const isCheck = (one: ObservedStep): boolean =>
-    one.at.kind === "read" &&
-    !acts(one) &&
-    conflicts(one, handler) &&
-    one.tables.some((table) => table !== "*" && !records.includes(table));
-  const first = points.findIndex(isCheck);
-  const action = first < 0 ? 0 : points.findIndex((one, index) => index > first && acts(one));
-  const pauses = points.slice(0, action).flatMap((one, index) => (isCheck(one) ? points[index + 1]?.at : []));
-  const holds = toPlay(plans);
-  return (
-    holds.findLast(({ steps: [step] }) => step?.do === "overtake" && !step.isAfter && pauses.includes(step.at)) ??
-    holds[0]
-  );
-}
 
 /**
  * Plans trials that pause a request or its background job while a worker, possibly in another process, polls for work.

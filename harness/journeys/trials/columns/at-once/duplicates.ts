@@ -1,11 +1,13 @@
 /** Sends a duplicate while the request or its job is running. */
 
+import type { TrialPlan } from "../../../../model/run/trial-plan.ts";
 import { type PlannedTrial, toPlay } from "../../../plans/planned-trial.ts";
 import { burstTrials, type Handler, heldTrials } from "../../../plans/route-plans.ts";
 import type { RouteRun } from "../../../play/route-run.ts";
 import type { Extent, JourneyRoute } from "../../journey-route.ts";
 import { handlerOf, tryAll, tryHolds, withoutTriedJobs } from "../try-plans.ts";
-import { jobRaces, likeliestHold } from "./candidates.ts";
+import { jobRaces } from "./candidates.ts";
+import { likeliestHolds } from "./likeliest-holds.ts";
 
 /**
  * The number of bursts of concurrent duplicates with `--quick`, if each burst is costly, as when it needs a restart.
@@ -23,25 +25,26 @@ export async function tryDuplicates({ run, target }: JourneyRoute, extent: Exten
   // Otherwise a race between two workers would be blamed on the duplicate.
   const ofJob = target.polls.size > 0 ? withoutTriedJobs(jobRaces(handler, extent.isQuick), extent) : [];
   const all = withoutTriedJobs(heldTrials(handler, handler, extent.isQuick), extent);
-  const holds = extent.opening ? upToLikeliest(run, all, handler) : all;
-  if (extent.opening && (await passesLast(run, toPlay([...ofJob, ...holds])))) return;
+  const holds = extent.opening ? await openingOf(run, toPlay(ofJob), all, handler) : all;
+  if (holds === undefined) return;
   await tryAll(run, ofJob);
   await tryHolds(run, holds, handler, extent);
 }
 
-function upToLikeliest(run: RouteRun, plans: readonly PlannedTrial[], handler: Handler): readonly PlannedTrial[] {
-  const likeliest = likeliestHold(plans, handler, run.records);
-  return likeliest ? plans.slice(0, plans.indexOf(likeliest) + 1) : [];
-}
-
 /**
- * Plays only the last trial, which is the most likely to fail. Returns true if it passed, and false at once if the list
- * is short. After false, the caller plays all trials in order, because the earliest pause that fails shows best where
- * the defect is.
+ * Plays the pauses that are most likely to fail, and returns undefined if they pass. Otherwise it returns the pauses up
+ * to the wrong one. The caller plays those in order, because the earliest pause that fails shows best where the defect is.
  */
-async function passesLast(run: RouteRun, plans: readonly PlannedTrial[]): Promise<boolean> {
-  const last = plans.at(-1);
-  return last !== undefined && plans.length > IN_ORDER_MAX && run.tryUnlessWrong(last);
+async function openingOf(run: RouteRun, ofJob: readonly TrialPlan[], all: readonly PlannedTrial[], handler: Handler) {
+  const { name, records, setting } = run;
+  const [once, twice] = [await setting.baselines.of([name]), await setting.baselines.of([name, name])];
+  const evidence = { handler, records, twice: twice.points, changes: once.trial.end.changes };
+  const likeliest = likeliestHolds(toPlay(all), evidence);
+  const upTo = (plans: readonly TrialPlan[]) => all.slice(0, all.findLastIndex((one) => plans.includes(one)) + 1);
+  if (ofJob.length + toPlay(upTo(likeliest)).length <= IN_ORDER_MAX) return upTo(likeliest);
+  for (const [at, plan] of (likeliest.length > 0 ? likeliest : ofJob.slice(-1)).entries())
+    if (!(await run.tryUnlessWrong(plan))) return upTo(likeliest.slice(at));
+  return undefined;
 }
 
 export async function tryBursts({ run, plays }: JourneyRoute, { isQuick }: Pick<Extent, "isQuick">): Promise<void> {
