@@ -4,5 +4,10 @@ import type { Report } from "../report.ts";
 
 export function resumeText({ routes = [] }: Report): string {
   const leftMs = routes.reduce((sum, one) => sum + (one.leftMs ?? 0), 0);
-  return `To play the open trials${leftMs > 0 ? `, in about ${counted(Math.ceil(leftMs / 60_000), "minute")}` : ""}:`;
+  // Whole minutes would make a short time several times too long.
+  const time =
+    leftMs < 90_000
+      ? counted(10 * Math.ceil(leftMs / 10_000), "second")
+      : counted(Math.round(leftMs / 60_000), "minute");
+  return `To play the open trials${leftMs > 0 ? `, in about ${time}` : ""}:`;
 }

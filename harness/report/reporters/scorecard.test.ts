@@ -11,6 +11,7 @@ import { withoutPass } from "../without-pass.ts";
 import { htmlReport } from "./html/report-page.tsx";
 import { keyRows } from "./key-table.ts";
 import { markdownReport } from "./markdown/markdown.ts";
+import { resumeText } from "./resume-text.ts";
 import { scorecardOf } from "./scorecard.ts";
 import { terminalReport } from "./terminal/terminal.ts";
 import { briefReport } from "./terminal/terminal-brief.ts";
@@ -180,7 +181,7 @@ test("the time that a route has left is the sum of all its requests", () => {
     ...routeWith("POST /a", {}),
     ...(leftMs && { leftMs }),
   }));
-  expect(joinedRoutes(rows)).toMatchObject([{ leftMs: 70_000 }]);
+  expect(resumeText({ ...passed, routes: joinedRoutes(rows) })).toBe("To play the open trials, in about 70 seconds:");
 });
 
 test("a route that was not tested at all has its reason in place of its cells", () => {
