@@ -4,8 +4,11 @@ import pg from "pg";
 import { expect, test } from "vitest";
 import { StartedService } from "../../../api/run/started-service.ts";
 import { Failure } from "../../../core/fail.ts";
+import { idemproof } from "../../../dev/testing/command.ts";
 import { serving } from "../../../dev/testing/stage.ts";
 import { temporaryFiles } from "../../../dev/testing/temporary-files.ts";
+import { readHistory } from "../../../history/read-history.ts";
+import { routeGroupsIn } from "../../../model/run/route-group.ts";
 import { until } from "../../../service/until.ts";
 import { parseTarget } from "../../../target-file/target-file.ts";
 import type { RestorableTarget } from "./restorable-target.ts";
@@ -87,6 +90,32 @@ test("a process without the hook keeps the waits real", async () => {
     await waits.pass(500);
     expect(gate.proof.ms).toBe(0);
   });
+});
+
+/** The job is due 200 ms after its request, and the poll comes after 500 ms. An early poll would find nothing. */
+const DELAYED = `import { createServer } from "node:http";
+import pg from ${JSON.stringify(import.meta.resolve("pg"))};
+const pool = new pg.Pool({ connectionString: process.env.DB }).on("error", () => {});
+await pool.query("create table payments (key text primary key, status text, due_at timestamptz)");
+const poll = setInterval(() => pool.query("update payments set status = 'paid' where status = 'open' and due_at < now()"), 500);
+createServer(async ({ method, headers }, response) => {
+  const add = "insert into payments values ($1, 'open', now() + interval '200 ms') on conflict do nothing";
+  if (method === "POST") await pool.query(add, [headers["idempotency-key"]]).then(() => poll.refresh());
+  response.end("{}");
+}).listen(process.env.PORT, "127.0.0.1");`;
+
+test("a baseline has the job that becomes due shortly before its poll", async () => {
+  const env = { PORT: "${port}", DB: "${postgres}" };
+  const start = { command: "exec node server.mjs", env, ready: "GET /", replicas: 1 };
+  const directory = await temporaryFiles({
+    "server.mjs": DELAYED,
+    "smoke.mjs": `await fetch(process.env.IDEMPROOF_URL + "/pay", { method: "POST", headers: { "idempotency-key": crypto.randomUUID() } });`,
+    "target.yaml": JSON.stringify({ name: "delayed", start, journeys: { smoke: { command: "node smoke.mjs" } } }),
+  });
+  const { stdout } = await idemproof(["run", "target.yaml", "--quick", "--only", "retry-after-answer"], { directory });
+  const [route] = routeGroupsIn((await readHistory(join(directory, "reports/latest/history.ndjson"))).scenarios);
+  const twice = route?.trials.find(({ kind, sent }) => kind === "clean" && sent.length === 2);
+  expect(JSON.stringify(twice?.end.changes), stdout).toContain("paid");
 });
 
 async function notify(connectionString: string | undefined): Promise<void> {
