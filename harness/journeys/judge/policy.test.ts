@@ -339,6 +339,29 @@ describe("a counter that numbers new rows", () => {
   ])("fails if it %s", (_, trial, first) => {
     expect(ruling(judged([], first), trial)).toBe("failure effect");
   });
+
+  test("is not searched in a trial's rows once for each pair of small numbers", () => {
+    const readsWith = (rows: number): number => {
+      const flags = Array.from({ length: rows }, (_, at) => row(`lines${at}`, { nr: "1" }));
+      const [once, counted] = [[set("last", "0", "1", "events"), ...flags], row("guests", { name: "Ann" })];
+      let reads = 0;
+      const watched = {
+        ...counted,
+        get cells() {
+          reads += 1;
+          return counted.cells;
+        },
+      };
+      const [left, right] = ["left", "right"].map((text) => set("note", "", text, "halls")) as [
+        StateChange,
+        StateChange,
+      ];
+      const route = group({ A201: [...once, counted, right] }, { ...seen(), ...REFUSES }, []);
+      ruling(route, played("A500 A201", [...once, watched, left], FAULT));
+      return reads;
+    };
+    expect(readsWith(20)).toBe(readsWith(1));
+  });
 });
 
 test("a route is proved only if a planted defect would fail it, and its records are named", () => {

@@ -33,14 +33,13 @@ export function skippedNumberIn({
   const cells = cellsIn(group, writesOnce(group));
   const pairs = cells
     .filter(({ change, column, number }) => number - Number(change.was?.[column] ?? 0) === 1)
+    .filter(({ site }) => differences.some((one) => siteOfDifference(one) === site && isSurplus(one)))
     .flatMap((counter) => cells.flatMap((copy) => (isCopyOf(counter, copy) ? { counter: counter.site, copy } : [])));
   const pair = pairs.find(({ counter, copy }) => {
-    const hasGap = differences.some((one) => siteOfDifference(one) === counter && isSurplus(one));
-    const hasOtherRows = differences.some(({ side, change }) => side !== "other" && change.place === copy.change.place);
+    if (![counter, copy.site].includes(siteOfDifference(difference))) return false;
+    if (differences.some(({ side, change }) => side !== "other" && change.place === copy.change.place)) return false;
     const drawn = cellsIn(group, trial.end.changes).flatMap(({ site, number }) => (site === copy.site ? number : []));
-    const isThere = [counter, copy.site].includes(siteOfDifference(difference));
-    const areDistinct = drawn.length > 0 && new Set(drawn).size === drawn.length;
-    return isThere && hasGap && !hasOtherRows && areDistinct;
+    return drawn.length > 0 && new Set(drawn).size === drawn.length;
   });
   return pair && ([pair.counter, pair.copy.site] as const);
 }
@@ -55,12 +54,13 @@ function cellsIn(group: RouteGroup, changes: Changes): readonly Cell[] {
   return changes.flatMap((change) =>
     Object.entries(change.cells).flatMap(([column, value]): Cell | [] => {
       const [site, number] = [`${change.place}.${column}`, Number(SERIAL.exec(value ?? "")?.[0])];
+      if (change.kind === "call" || !(number > 0)) return [];
       const isOther =
         group.facts.evidence?.numbers[site]?.type === "id" ||
         isKnownQuantity(group, site) ||
         isNamedAsQuantity(column) ||
         isBookkeeping(column);
-      return change.kind !== "call" && number > 0 && !isOther ? { change, column, site, number } : [];
+      return isOther ? [] : { change, column, site, number };
     }),
   );
 }
