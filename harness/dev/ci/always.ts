@@ -15,6 +15,8 @@ const VERDICTS: Choice = {
   "journeys/journeys.integration": ["a correct service passes", "five defects fail", "prevents a pass"],
   "journeys/client-view.integration": ALL,
   "journeys/earned-ticks.integration": ALL,
+  "journeys/whole-lists.integration": ALL,
+  "cli/real-runs.integration": ALL,
   "journeys/races.integration": ["races fail", "races pass"],
   "journeys/trials/experiments/bounds/bounds.integration": ALL,
   "journeys/trials/experiments/identity/identity.integration": ["under any name", "the repaired routes"],

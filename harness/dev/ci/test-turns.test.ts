@@ -10,7 +10,7 @@ import { leftOutOf, patternWithout, runningSeconds, TURNS, testsOf, turnsOf } fr
 /** `.ci/run` may take 45 minutes. The rest is for new tests, which have no cost yet, and for a slow day. */
 const LIMIT_SECONDS = 43 * 60;
 /** The steps without live tests, on two cores. */
-const OTHER_STEPS_SECONDS = 680;
+const OTHER_STEPS_SECONDS = 640;
 /** The worker time for the files without a cost, and for the imports of all files. */
 const FAST_FILES_SECONDS = 600;
 const WORKERS = 3;
