@@ -24,7 +24,7 @@ test("--help and --version need only a few of our files and commander", async ()
   const directory = await mkdtemp(join(tmpdir(), "idemproof-help-"));
   onTestFinished(() => rm(directory, { recursive: true }));
   const names = [
-    ..."cli/main cli/program cli/commands core/exit api/package core/bug core/escaped core/fail core/user-paths".split(
+    ..."cli/main cli/start cli/program cli/commands core/exit api/package core/bug core/escaped core/fail core/user-paths".split(
       " ",
     ),
     ..."api/terminal/interruption api/terminal/interruption-rules api/terminal/watchdog".split(" "),

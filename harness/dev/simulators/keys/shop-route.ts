@@ -89,7 +89,12 @@ function partsOn(setting: Setting, main: JourneyRequest) {
     name: main.name,
     requests,
     checkpoints,
-    target: { ...idle, gate, noise: { varying: {}, isEqual }, state: { changes, checkpoint: () => now } },
+    target: {
+      ...idle,
+      gate,
+      noise: { varying: {}, isEqual },
+      state: { changes, checkpoint: () => now, present: () => now },
+    },
     service: { target: { file }, secrets: [], running: { urls: ["one", "other"] } },
     learnt: { replicas: 2, results: { learnFromRepeat() {} }, ...setting.learnt },
     baselines: { of, trials: [{ end: main }], ...setting.baselines },

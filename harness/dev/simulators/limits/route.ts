@@ -156,6 +156,7 @@ function targetOn(store: Store, world: World) {
     state: {
       changes: changesBetween,
       checkpoint: () => store.now,
+      present: () => store.now,
       edit: (change: (now: Checkpoint) => Checkpoint) => {
         const wanted = change(store.now);
         const result = world.edit?.(wanted) ?? "written";

@@ -92,6 +92,7 @@ function settingOf(service: ScriptedService, own: JourneyRequest) {
     aliases: { learn() {}, noteHelp() {} },
     state: {
       checkpoint: () => service.now,
+      present: () => service.now,
       changes: changesBetween,
       edit: (change: (now: Checkpoint) => Checkpoint) => Object.assign(service, { now: change(service.now) }),
     },

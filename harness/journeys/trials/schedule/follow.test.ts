@@ -14,7 +14,7 @@ test("a further environment takes the facts of a route without its pairs, whose 
   const service = { running: {}, target: { file: { dependencies: { bank: { forward: "${port}" } } } } };
   const first = { service, target: {} } as unknown as Arguments[1];
   const own = {
-    target: { state: { checkpoint: async () => ({}), restore: async () => {} } },
+    target: { polls: { adopt() {} }, state: { checkpoint: async () => ({}), restore: async () => {} } },
     record: async () => [],
     playRoutes: async () => [routeWith({ repeat })],
   } as unknown as Arguments[0];
