@@ -32,8 +32,7 @@ export class StoreProxy implements AsyncDisposable {
   readonly #background = new Set<string>();
   /** The tables that background statements write to. */
   readonly backgroundWrites = new Set<string>();
-  /** Whether a store may send the process a message at any time, as after `LISTEN`, or on a connection that is not read. */
-  mayNotify = false;
+  #hasListened = false;
   #isOfRequest: (identity: string) => boolean = () => false;
   #isClosed = false;
   #splitsBatches = false;
@@ -56,7 +55,7 @@ export class StoreProxy implements AsyncDisposable {
         tap: () => this.tap,
         onLogin: (store, database) => this.logins.set(store, new Set(this.logins.get(store)).add(database)),
         onListen: () => {
-          this.mayNotify = true;
+          this.#hasListened = true;
         },
         onHeld: (step) => {
           this.#watcher?.(step);
@@ -104,6 +103,11 @@ export class StoreProxy implements AsyncDisposable {
   /** Whether the interleaving scheduler releases the steps, and not a `watcher`. */
   get isScheduled(): boolean {
     return this.#isClosed && this.#watcher === null;
+  }
+
+  /** Whether a store may send the process a message at any time, as after `LISTEN`, or on a connection that is not read. */
+  get mayNotify(): boolean {
+    return this.#hasListened || this.#unread.size > 0;
   }
 
   get storeCount(): number {
@@ -202,7 +206,6 @@ export class StoreProxy implements AsyncDisposable {
   }
 
   #forward(client: Socket, { upstream }: ProxiedStore): void {
-    this.mayNotify = true;
     const store = connect({ ...upstream, noDelay: true });
     for (const [from, to] of [
       [client, store],
