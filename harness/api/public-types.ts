@@ -95,6 +95,8 @@ export interface RunOptions extends ExploreOptions {
   readonly resume?: boolean | undefined;
   /** Ends the run at the first failure. */
   readonly bail?: boolean | undefined;
+  /** How many processes share the routes of a journey. Default: as the cores and the memory allow. */
+  readonly workers?: number | undefined;
   /** After a failure, finds the fewest steps that reproduce it, for up to five causes, and tries its script. Default: true. */
   readonly minimise?: boolean | undefined;
   /** The seed for all random choices. Default: a new one, which the report names. */

@@ -3,7 +3,7 @@
 import { resolve } from "node:path";
 import { Command, Option } from "commander";
 import { lastTargetIn, REPORT_DIR, withKeptOptions } from "../api/resume/kept-options.ts";
-import { TIMEOUT_MS_MAX } from "../api/run/run-size.ts";
+import { TIMEOUT_MS_MAX, WORKERS_MAX } from "../api/run/run-size.ts";
 import { outlinesOf, type RunChoices, runTarget } from "../api/run/run-target.ts";
 import { type DirectOptions, isDirect } from "../api/target/direct-options.ts";
 import { partsAt, type TargetParts } from "../api/target/target-parts.ts";
@@ -15,7 +15,7 @@ import { keepUntilStopped } from "./keep.ts";
 import { budgetOf } from "./options/budget.ts";
 import { upToMs } from "./options/duration.ts";
 import { addEnvironmentOptions } from "./options/environment-options.ts";
-import { addSizeOptions, folderPath, TARGET_HELP } from "./options/options.ts";
+import { addSizeOptions, folderPath, TARGET_HELP, upTo } from "./options/options.ts";
 import { addShardOptions } from "./options/shard.ts";
 import { addUrlOptions } from "./options/url-options.ts";
 import { keylessNotice } from "./output/keyless-notice.ts";
@@ -49,6 +49,11 @@ export function runCommand(): Command {
     .option("--budget <time>", "limit the run to this time, such as 5m", budgetOf)
     .option("--resume", "continue the last run's unfinished trials, unless the code has changed")
     .option("--bail", "stop at the first failure")
+    .option(
+      "--workers <n>",
+      "share a journey's routes among n processes (default: by cores and memory)",
+      upTo(WORKERS_MAX),
+    )
     .option("--no-minimise", "do not shrink a failure to its fewest steps, and write no script to reproduce it")
     .addOption(new Option("--no-minimize").hideHelp())
     .option("--known <file>", "do not fail for the failures in this known.json or report.json (repeatable)", collect)

@@ -21,11 +21,11 @@ export class Journal implements AsyncDisposable {
   #waitingBytes = 0;
   readonly #listeners = new Set<(event: Event) => void>();
 
-  /** `onEvent` is called synchronously for each event passed to `record`. */
-  constructor(path: string, onEvent?: (event: Event) => void) {
+  /** `onEvent` is called synchronously for each event passed to `record`. A worker writes to another `file` than `path`. */
+  constructor(path: string, onEvent?: (event: Event) => void, file = path) {
     if (onEvent !== undefined) this.listen(onEvent);
     this.path = path;
-    this.#file = new LastingFile(path, () => this.#flush());
+    this.#file = new LastingFile(file, () => this.#flush());
   }
 
   get isWritable(): boolean {

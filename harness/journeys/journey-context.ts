@@ -6,6 +6,7 @@ import type { RouteJudge } from "../model/run/route-judge.ts";
 import type { ProgressLog } from "../model/run/saved-progress.ts";
 import type { SuiteLinker } from "../model/run/suite-requests.ts";
 import type { TrialIdentity } from "../model/run/trial-identity.ts";
+import type { Workers } from "../model/run/workers.ts";
 import type { ScenarioContext } from "../service/run-context.ts";
 
 /** A load test plays only baselines, and so gives none of the optional members. */
@@ -17,6 +18,8 @@ export interface JourneyContext extends ScenarioContext {
   readonly loadSuiteLinker?: () => Promise<SuiteLinker>;
   /** The file to which journeys save their progress, and from which `--resume` reads it. Only `run` has such a file. */
   readonly progressLog?: ProgressLog | undefined;
+  /** Starts the processes that share the routes of a journey. Only `run` has them. */
+  readonly workers?: Workers | undefined;
   /** Runs `work` in an extra environment. Does nothing if the run cannot start one. */
   inAnotherEnvironment?(signal: AbortSignal, work: (service: JourneyContext) => Promise<void>): Promise<void>;
   /**

@@ -26,7 +26,7 @@ import { prepareScripts } from "./trials/resume/earlier-scripts.ts";
 import { ResumedRun } from "./trials/resume/resumed-run.ts";
 import { Agenda } from "./trials/schedule/agenda.ts";
 import { orBareRecord } from "./trials/schedule/bare-record.ts";
-import { cellCountOf } from "./trials/schedule/cell-count.ts";
+import { cellCountOf, joinedCounts } from "./trials/schedule/cell-count.ts";
 import { ChangedRoutes } from "./trials/schedule/changed-routes.ts";
 import { unchosenInWords } from "./trials/schedule/chosen-phases.ts";
 import { ChosenRoutes } from "./trials/schedule/chosen-routes.ts";
@@ -39,6 +39,7 @@ import { joinedRecords, recordOf } from "./trials/schedule/route-record.ts";
 import { compareWithSnapshot } from "./trials/schedule/saved-repeats.ts";
 import { SpareCapacity } from "./trials/schedule/spare-capacity.ts";
 import { UnrunWrites } from "./trials/schedule/unrun-writes.ts";
+import { WorkerPool } from "./trials/schedule/worker-pool.ts";
 
 /** `init` searches states for at most this long. A later run says which objects the snapshot lacks. */
 const SEARCH_MS_MAX = 20_000;
@@ -46,7 +47,7 @@ const SEARCH_MS_MAX = 20_000;
 export async function runJourneys(step: RelatedStep, service: JourneyContext, first?: FirstRecording): Promise<void> {
   const { only, chosen } = step;
   const sequence = only?.trials.find(isGenerated);
-  const again = chosen?.again;
+  const { again, share } = chosen ?? {};
   // For `again`, the scenarios select only the checks of the contract.
   const phases = again ? undefined : chosen?.scenarios;
   const isQuick = step.isQuick ?? false;
@@ -66,7 +67,7 @@ export async function runJourneys(step: RelatedStep, service: JourneyContext, fi
   const choice = new ChosenRoutes(chosen);
   const groups: RouteGroup[] = [];
   const journeys = Object.entries(service.target.file.journeys ?? {}).filter(
-    ([name]) => again?.journeys.includes(name) ?? true,
+    ([name]) => again?.journeys.includes(name) ?? (share?.journey ?? name) === name,
   );
   const failed = again?.failures.flat().flatMap(({ route, partners }) => [route, ...partners]) ?? [];
   const failing = [...failed, ...(again?.checkedRoutes ?? []), ...(service.target.knownRoutes ?? [])];
@@ -86,33 +87,35 @@ export async function runJourneys(step: RelatedStep, service: JourneyContext, fi
     );
     const changed = new ChangedRoutes(journey, unrun);
     selections.push(changed);
+    const pool = new WorkerPool(journey, unrun);
+    const further = new FurtherEnvironments(journey, isQuick, capacity);
+    further.processes = share?.processes ?? 1;
+    journey.elsewhere = share?.elsewhere ?? [];
+    const isWhole = !only && !again && !chosen?.isSurvey && !chosen?.fuzz;
     const isWanted = (one: JourneyRequest): boolean =>
-      spare === undefined ? choice.wants(one) && changed.wants(one) : one.route === spare;
+      spare === undefined ? choice.wants(one) && changed.wants(one) && !pool.has(one.route) : one.route === spare;
     if (first?.recorded && !isUsed) journey.adopt(first);
     isUsed = true;
     journey.onRequests = async (all) => {
       changed.selectAmong(all);
       const deal = spare === undefined && choice.deal(name, all, ({ route }) => changed.isSelected(route));
       if (deal) service.journal.record({ type: "dealt", at: service.now(), deal });
+      // The other routes of `--since` stay here, because their first trials may change the selection.
+      const selected = all.filter((one) => isWanted(one) && changed.isSelected(one.route));
+      if (isWhole && !share) further.processes = await pool.deal(step, all, selected);
       await census.add(name, all, journey.gaps?.reached);
     };
     for (const text of unchosenInWords(phases)) journey.omitted.add(text);
     if (chosen?.routes) journey.omitted.add(`--route left out all routes but ${chosen.routes.join(", ")}`);
-    if (journey.file.unreached && !service.target.routesInCode && !only && !again)
+    if (journey.file.unreached && !service.target.routesInCode && !only && !again && !share)
       journey.omitted.add("only `run` without --route asks about new routes that no test sends");
     if (restless.length > 0)
       journey.omitted.add(`not compared, because they change without a request: ${restless.join(", ")}`);
-    const further = new FurtherEnvironments(journey, isQuick, capacity);
     const records = () => {
       // `--bail` ends the run within the trial whose failure selects the route.
       changed.selectMore();
       return journey.listed.map((route) =>
-        orBareRecord(route.run, () =>
-          withQuestionedLines(
-            traces.addedTo(recordOf(journey, route, !only && !again && !chosen?.isSurvey && !chosen?.fuzz)),
-            route,
-          ),
-        ),
+        orBareRecord(route.run, () => withQuestionedLines(traces.addedTo(recordOf(journey, route, isWhole)), route)),
       );
     };
     const withEarlier = resumed.begin(journey, traces);
@@ -123,7 +126,7 @@ export async function runJourneys(step: RelatedStep, service: JourneyContext, fi
       isSaved = true;
       const others = further.groups;
       const joined = own.map((one) => others.filter((other) => other.name === one.name).reduce(joinedRecords, one));
-      const all = withEarlier(joined, isDone);
+      const all = pool.addedTo(withEarlier([...joined, ...pool.unbegun], isDone));
       changed.update(isDone);
       for (const group of all.filter(({ facts }) => changed.isSelected(facts.route))) {
         groups.push(group);
@@ -141,10 +144,11 @@ export async function runJourneys(step: RelatedStep, service: JourneyContext, fi
       else {
         // The saved snapshot already gives the number of routes,
         // so parallel copies of the service can start before the recording.
-        if (!chosen?.routes && !chosen?.shard && !since) further.growFor(Object.keys(journey.file.saved ?? {}).length);
-        journey.hasNamedRoutes = chosen?.routes !== undefined;
+        if (!chosen?.routes && !chosen?.shard && !share && !since)
+          further.growFor(Object.keys(journey.file.saved ?? {}).length);
+        journey.hasNamedRoutes = share?.hasNamedRoutes ?? chosen?.routes !== undefined;
         const rounds = new Rounds(journey, isQuick);
-        service.trialWatch?.countWith?.(() => cellCountOf(journey));
+        service.trialWatch?.countWith?.(() => joinedCounts([cellCountOf(journey), ...pool.counts]));
         await journey.begin(
           isWanted,
           (routes) => further.keepGrowing(routes),
@@ -152,18 +156,26 @@ export async function runJourneys(step: RelatedStep, service: JourneyContext, fi
         );
         if (chosen?.routes) journey.lostRoutes = [];
         await rounds.playAll();
+        const returned = await pool.finish();
+        if (returned.length > 0) {
+          await journey.takeBack(returned, isWanted);
+          if (chosen?.routes) journey.lostRoutes = [];
+          await rounds.playAll();
+        }
         await prepareScripts(journey.routes.values());
       }
       isDone = !chosen?.isSurvey;
     } finally {
       const own = records();
-      await further.end(isDone);
+      await Promise.all([further.end(isDone), pool.stop()]);
       save(own);
     }
-    const wantsAllRoutes = !only && !again && !chosen?.routes && !choice.spares.has(name) && !changed.mayLeaveNoRoute;
+    const wantsAllRoutes =
+      !only && !again && !share && !chosen?.routes && !choice.spares.has(name) && !changed.mayLeaveNoRoute;
     if (wantsAllRoutes && journey.routes.size === 0) throw noWriter(name, target.stores.unrestored);
   };
   for (const one of journeys) if (!only || groups.length === 0) await runOne(one);
+  if (share) return;
   // Store which routes `--since` selected only after all journeys have run. If the time budget ends the run between two
   // journeys, a partial selection in the history could wrongly say that no route needed a test.
   for (const one of selections) one.end();

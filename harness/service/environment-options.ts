@@ -15,7 +15,7 @@ export interface EnvironmentOptions extends ServerOptions {
   /** Whether the hook that is preloaded into the service also reports which functions run. `--since` needs that. */
   readonly hasCoverage?: boolean;
   /** The function calls that were added to the service's code. The preloaded hook reports when each first runs. */
-  readonly newCalls?: NewCalls | undefined;
+  readonly newCalls?: Pick<NewCalls, "all"> | undefined;
   /** The `start.env` of earlier tries of `init`, whose migration may serve again. */
   readonly triedVariables?: readonly object[] | undefined;
   /** True if the service is started only to inspect it, and not to run trials that decide a pass or a failure. */

@@ -5,7 +5,7 @@ import { EXPECTED_SHARD, type Shard, shardIn, shardSchema, shardText } from "../
 import { IdemproofError } from "../idemproof-error.ts";
 import type { CheckOptions, ExploreOptions, FuzzOptions, MergeOptions, RunOptions } from "../public-types.ts";
 import { backendIn, type ChosenServer, expectedBackend } from "../run/backends.ts";
-import { CONCURRENCY_MAX, ROUNDS_MAX, SEED_MAX, TIMEOUT_MS_MAX } from "../run/run-size.ts";
+import { CONCURRENCY_MAX, ROUNDS_MAX, SEED_MAX, TIMEOUT_MS_MAX, WORKERS_MAX } from "../run/run-size.ts";
 import { isText, kindOf, wrongValue } from "./checked-arguments.ts";
 import type { Choices, Job } from "./messages.ts";
 
@@ -42,6 +42,7 @@ const run: Record<keyof RunOptions, Rule> = {
   ...explore,
   quick: BOOLEAN,
   bail: BOOLEAN,
+  workers: wholeNumber(1, WORKERS_MAX),
   resume: BOOLEAN,
   minimise: BOOLEAN,
   seed: wholeNumber(0, SEED_MAX),

@@ -53,7 +53,7 @@ export class SavedRoutes {
         return;
       case "events":
         this.#events.push(entry.events);
-        this.#lastAt = entry.at;
+        this.#lastAt = Math.max(this.#lastAt, entry.at);
         return;
       default:
         throw new Error("it has an unknown entry");

@@ -14,8 +14,7 @@ import { TestFailure } from "../../journeys/record/record-test.ts";
 import type { Judgement } from "../../model/judging/judgement.ts";
 import type { Event, StageName } from "../../model/run/event.ts";
 import type { Progress } from "../../model/run/progress.ts";
-import { newRunId } from "../../model/run/run-id.ts";
-import type { ProgressLog, Resumption } from "../../model/run/saved-progress.ts";
+import type { Resumption } from "../../model/run/saved-progress.ts";
 import type { Scenario } from "../../model/run/scenario.ts";
 import type { ShardStart } from "../../model/run/shard.ts";
 import { redacted, secretsOf } from "../../model/target/secrets.ts";
@@ -32,7 +31,7 @@ import { runFactsOf } from "../../operations/run/run-facts.ts";
 import { sizeFor } from "../../operations/run/run-plan.ts";
 import { manyListeners, runAll, type Stages } from "../../operations/run/running-order.ts";
 import { type CheckUndisturbed, withSecondTry } from "../../operations/run/second-try/second-try.ts";
-import { openStage, type Stage } from "../../operations/run/stage.ts";
+import type { Stage } from "../../operations/run/stage.ts";
 import { stoppedBesideReports, unlessOverdue } from "../../operations/run/wind-down.ts";
 import { comesBackInMs } from "../../operations/run/work/settle.ts";
 import type { Report } from "../../report/report.ts";
@@ -49,8 +48,10 @@ import { withoutQueries } from "./journey-queries.ts";
 import { withOverheardTraces } from "./overheard-traces.ts";
 import { withRecordedCode } from "./record-code.ts";
 import { type RepeatOptions, Repeats } from "./repeats.ts";
+import { inAnother, numberingAfter, stageMaker } from "./stages.ts";
 import type { StartedService } from "./started-service.ts";
 import { withTriedScripts } from "./try-scripts.ts";
+import { type WorkerChoices, WorkerProcesses } from "./workers/worker-processes.ts";
 
 export interface RunOptions extends FitOptions, Pick<RepeatOptions, "knowsFailures" | "needsNoVerdict"> {
   readonly version: string;
@@ -61,6 +62,8 @@ export interface RunOptions extends FitOptions, Pick<RepeatOptions, "knowsFailur
   readonly resumption?: Resumption | undefined;
   /** A service that `init` has started. If it is still running, the run reuses it and its recording. */
   readonly started?: StartedService | undefined;
+  /** Lets worker processes share the routes of a journey. Default: one process. */
+  readonly workers?: WorkerChoices;
   /** Notes to store in the history and show in the report. */
   readonly notes?: readonly string[];
   /** Replaces the default way of running the scenarios. They then only decide which servers to start. */
@@ -159,16 +162,9 @@ async function record(
   const clockSetMs = watchWallClock();
   await using journal = new Journal(path, given.onEvent);
   const progressLog = given.resumption?.open();
-  const stageOf = stageMaker(target, journal, secrets, given, progressLog);
+  const numbering = numberingAfter(progressLog?.earlier);
+  const stageOf = stageMaker(target, journal, secrets, given, numbering);
   const later = environments.others.then((others) => others.map(stageOf));
-  const withAnother = async (signal: AbortSignal, work: (stage: Stage) => Promise<void>): Promise<void> => {
-    const opened = await environments.openAnother?.(target, signal);
-    if (opened === undefined) return;
-    await using _ = opened[1];
-    const stage = stageOf(opened);
-    await work({ ...stage, signal: manyListeners(signal), idPrefix: `${stage.idPrefix ?? ""}${opened[0]}-` });
-  };
-  const journeys = target.file.journeys && new JourneyEngine({ progressLog, started: given.started, withAnother });
   const leading = stageOf(environments.first);
   await using found = await calibrate([leading], { ...given, scenarios, later, upAt: given.started?.upAt }).catch(
     (error: unknown) => {
@@ -188,6 +184,14 @@ async function record(
   const notes = [...(given.notes ?? []), ...found.notes];
   const run = runFactsOf(first, { ...options, seed: options.size.seed, found: { ...found, notes } });
   journal.record({ type: "run", format: 1, at: first.now(), run });
+  const earlier = progressLog?.earlier;
+  const workers =
+    given.workers &&
+    new WorkerProcesses(given.workers, options, { stage: first, run, environments, numbering, earlier });
+  await using _ = workers && stoppedBesideReports(workers, options.signal);
+  const withAnother = inAnother(environments, target, stageOf);
+  const journeys =
+    target.file.journeys && new JourneyEngine({ progressLog, started: given.started, withAnother, workers });
   if (!repeatsReference) {
     options.progress.step("the service refuses the same body under a second key, so no scenario sends that");
   }
@@ -278,25 +282,6 @@ async function endBackground(stages: Stages, { signal, progress }: RunOptions): 
   const leftMs = Math.max(...stages.map(({ background }) => background.leftMs));
   if (count > 0) progress.step(`still in progress: ${counted(count, "key")}. The clients keep retrying`, leftMs);
   await Promise.all(stages.map((stage) => endClients(stage, signal.aborted || crashed.aborted)));
-}
-
-/** Returns a function that creates the `Stage` of an environment. All stages share one run id and one clock. */
-function stageMaker(
-  target: Target,
-  journal: Journal,
-  secrets: readonly string[],
-  { signal, timeoutMs }: RunOptions,
-  progressLog: ProgressLog | undefined,
-) {
-  const runId = newRunId();
-  const { count = 0, lastAt = 0, lastAttempt = 0 } = progressLog?.earlier ?? {};
-  const began = performance.now() - lastAt / 1000;
-  const now = (): number => Math.round((performance.now() - began) * 1000);
-  return ([name, { target: running }]: Environments["first"]): Stage => ({
-    ...openStage({ name, runId, target, running, journal, secrets, now, signal, timeoutMs }),
-    ...(count > 0 && { idPrefix: `run-${count + 1}-` }),
-    lastAttempt,
-  });
 }
 
 /** Turns most errors into an ending, so that the run still reads the effects and judges what was recorded. */

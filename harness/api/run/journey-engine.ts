@@ -9,6 +9,7 @@ import { runJourneys } from "../../journeys/run-journeys.ts";
 import type { CellCount, Progress } from "../../model/run/progress.ts";
 import type { ProgressLog } from "../../model/run/saved-progress.ts";
 import type { RelatedStep, Scenario, Step } from "../../model/run/scenario.ts";
+import type { Workers } from "../../model/run/workers.ts";
 import { Budget } from "../../operations/run/budget.ts";
 import { withLinks } from "../../operations/run/faulty-queue.ts";
 import { planContextOf, type RunSize } from "../../operations/run/plan-context.ts";
@@ -37,7 +38,8 @@ export interface RunWatch extends ScenarioWatch {
 
 interface Parts {
   readonly progressLog: ProgressLog | undefined;
-  readonly started: StartedService | undefined;
+  readonly started?: StartedService | undefined;
+  readonly workers?: Workers | undefined;
   /** Starts an extra environment, runs `work` in it, and stops it. Does nothing if two would share a resource. */
   withAnother(signal: AbortSignal, work: (stage: Stage) => Promise<void>): Promise<void>;
 }
@@ -83,7 +85,7 @@ export class JourneyEngine {
     [step]: readonly Step[],
     own?: Pick<JourneyContext, "keep" | "trialWatch">,
   ): Promise<Again> {
-    const { progressLog, started, withAnother } = this.#parts;
+    const { progressLog, started, workers, withAnother } = this.#parts;
     const serviceOf = (context: ScenarioContext): JourneyContext => ({
       ...context,
       routeJudge,
@@ -99,7 +101,7 @@ export class JourneyEngine {
       return runner.runOwn((context) =>
         runJourneys(
           step as RelatedStep,
-          { ...serviceOf(context), ...given, inAnotherEnvironment },
+          { ...serviceOf(context), ...given, inAnotherEnvironment, workers: given && workers },
           started?.takeRecording(),
         ),
       );

@@ -17,6 +17,7 @@ export const CONCURRENCY_MAX = 500;
 export const ROUNDS_MAX = 10_000;
 export const SEED_MAX = 2 ** 31 - 1;
 export const TIMEOUT_MS_MAX = 600_000;
+export const WORKERS_MAX = 64;
 
 /** `isWhole` is true if the run has all scenarios, and false if the user selected some. */
 export function sizeOf({ seed, quick, rounds, concurrency }: SizeOptions, isWhole = true): RunSize {

@@ -50,6 +50,8 @@ export interface RunChoices extends ResumeChoices {
   /** Measured from the start of the process. Each command and each API call has its own process. */
   readonly budgetMs?: number | undefined;
   readonly bail?: boolean;
+  /** How many processes share the routes of a journey. Default: as the cores and the memory allow. */
+  readonly workers?: number | undefined;
   /**
    * Whether to find the fewest steps that reproduce each failure. Default: true, unless `IDEMPROOF_NO_MINIMISE` is set.
    */
@@ -204,6 +206,8 @@ async function runPart(
     return await finishUnchanged({ ...part, shard, seed: size.seed, directory }, since, observer);
   if (since && !part.target.file.journeys)
     warn(`${flagOf(choices)} selects among the routes of \`journeys\`, so all \`operations\` run`);
+  if ((choices.workers ?? 1) > 1 && !part.target.file.journeys)
+    warn("--workers shares the routes of `journeys`, so all `operations` run in one process. Use --shard for those");
   if (part.target.remote?.isDirect)
     announceBound(part.target, outlineOf(part.target, scenarios, size, ownIn(part, work, choices)));
   const compared = { "the known failures": work.known && hashOf(work.known), "the merge base": since?.base };
@@ -246,7 +250,8 @@ async function runOnce(
     timeoutMs: choices.timeoutMs ?? FIRST_TIMEOUT_MS,
   };
   const runOn = async (given: Target, resumption?: Resumption): Promise<Judgement> => {
-    watch = new FailureWatch({ bail, failOnLimits, known, triesScripts: minimises, hasBase: !!since }, progress);
+    const watched = { bail, failOnLimits, known, triesScripts: minimises, hasBase: !!since };
+    watch = new FailureWatch(watched, progress);
     const target = await withRoutesInCode(
       { ...given, ...(known && { knownRoutes: known.flatMap(failingRoutesIn) }) },
       !choices.route?.length,
@@ -264,6 +269,7 @@ async function runOnce(
       ...(minimises && { scriptsFor: (judged) => withKnown(reportOf(judged, known), known) }),
       shard,
       resumption,
+      workers: { count: choices.workers, watch: watched, onEvent: watch.onEvent },
       onEvent: watch.onEvent,
       watch,
       // Filters a shard's scenarios only here. The shard starts and calibrates as an unsharded run does, so its scenarios

@@ -81,6 +81,7 @@ export const HELP_LAYOUTS: Readonly<Record<string, HelpLayout>> = {
         "--since",
         "--budget",
         "--resume",
+        "--workers",
         "--known",
         "--fail-on-limits",
         "--report-dir",

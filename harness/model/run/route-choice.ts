@@ -3,10 +3,24 @@ import type { SituationId } from "./scorecard.ts";
 import type { Shard } from "./shard.ts";
 import type { TrialPlan } from "./trial-plan.ts";
 
+/** The routes of one journey that a worker tests. */
+interface WorkerShare {
+  readonly journey: string;
+  readonly routes: readonly string[];
+  /** The routes that the other processes test. */
+  readonly elsewhere: readonly string[];
+  /** The number of processes that share the journey, including the main process. */
+  readonly processes: number;
+  /** The whole run tests only some of the journey's routes. */
+  readonly hasNamedRoutes: boolean;
+}
+
 export interface RouteChoice {
   /** The values of the `--route` option. */
   readonly routes?: readonly string[] | undefined;
   readonly shard?: Shard | undefined;
+  /** Set in a worker process. */
+  readonly share?: WorkerShare;
   /** For `init`: only learn what a duplicate of each request does, without races or faults. */
   readonly isSurvey?: true;
   /** The selected scenarios. If omitted, all trials run, but no contract checks. */

@@ -52,6 +52,16 @@ export class RouteDealer {
   }
 }
 
+/** The routes of each of `count` shards. */
+export function sharesOf(routes: readonly DealtRoute[], count: number): readonly (readonly string[])[] {
+  const names = [...new Set(routes.map(({ route }) => route))];
+  return Array.from({ length: count }, (_, at) => {
+    const dealer = new RouteDealer({ index: at + 1, count });
+    dealer.deal(routes);
+    return names.filter((route) => dealer.isOwn(route));
+  });
+}
+
 /** The routes that some shard has left to the others, and that none of them has taken. */
 export function droppedRoutes(deals: readonly RouteDeal[]): readonly string[] {
   const isTaken = (journey: string, route: string): boolean =>

@@ -14,7 +14,7 @@ import { group } from "./related.ts";
 import type { Remote } from "./remote.ts";
 import { data, type Rows } from "./rows.ts";
 import { field, route, text } from "./schema-text.ts";
-import type { Since } from "./selection.ts";
+import type { NewCalls, Since } from "./selection.ts";
 import type { RoutesInCode } from "./service-routes.ts";
 import { SIZE_NAMES } from "./size.ts";
 import { delivery } from "./target-delivery.ts";
@@ -239,6 +239,8 @@ export interface Target {
   readonly knownRoutes?: readonly string[];
   /** The route selection of `--since`. It has no `selectRoutes` if only documents and comments have changed. */
   readonly since?: Since;
+  /** In a worker process, which has no `since`: the new calls to watch. */
+  readonly newCalls?: Pick<NewCalls, "all">;
   /** For journeys: reads the code of the service. */
   readonly sources?: () => readonly SourceText[];
   /** Like `sources`, but includes code in any language, schemas, and OpenAPI documents. */
@@ -258,6 +260,10 @@ export interface Target {
    * target file.
    */
   readonly places?: Readonly<Record<string, string>>;
+}
+
+export function newCallsOf({ since, newCalls }: Target): Target["newCalls"] {
+  return since?.newCalls ?? newCalls;
 }
 
 export function contractOf({ file, contract, deliveryContract, keylessContracts }: Target, endpoint: string): Contract {

@@ -7,7 +7,7 @@ import { join } from "node:path";
 import type { StageName } from "../../model/run/event.ts";
 import type { Progress } from "../../model/run/progress.ts";
 import type { Scenario } from "../../model/run/scenario.ts";
-import type { Target } from "../../model/target/target.ts";
+import { newCallsOf, type Target } from "../../model/target/target.ts";
 import type { Backends } from "../../service/backend.ts";
 import { usesGivenBroker } from "../../service/broker/rabbitmq.ts";
 import { SharedRabbitmq } from "../../service/broker/shared-rabbitmq.ts";
@@ -34,6 +34,8 @@ export interface EnvironmentsOptions {
    * No scenario holds a statement. The run can then skip learning the statements, during which it would refuse some.
    */
   readonly isPlain?: boolean;
+  /** In a worker process: what the main process has installed and migrated. */
+  readonly preparation?: Preparation;
   /** Options for `init`, which does not know yet whether the service starts correctly. */
   readonly firstStart?: Pick<
     EnvironmentOptions,
@@ -49,6 +51,7 @@ export interface Environments extends AsyncDisposable {
   readonly others: Promise<readonly Opened[]>;
   /** This signal is aborted as soon as any environment fails to start. */
   readonly failed: AbortSignal;
+  readonly preparation: Preparation;
   /** Starts another environment, which the caller must stop. Absent if environments would share a resource. */
   readonly openAnother?: (target: Target, signal: AbortSignal) => Promise<Opened>;
 }
@@ -58,8 +61,10 @@ export async function openEnvironments(
   target: Target,
   scenarios: readonly Scenario[],
   secrets: readonly string[],
-  { directory, backends, size, signal: interrupted, progress, isPlain, firstStart }: EnvironmentsOptions,
+  options: EnvironmentsOptions,
 ): Promise<Environments> {
+  const { directory, backends, size, signal: interrupted, progress, isPlain, firstStart } = options;
+  const { preparation = new Preparation() } = options;
   // Signals the end of the run, because Toxiproxy may still be being fetched then.
   const over = new AbortController();
   const abandoned = new AbortController();
@@ -67,7 +72,7 @@ export async function openEnvironments(
   const shared = {
     ...backends,
     template: new ClusterTemplate(),
-    preparation: new Preparation(),
+    preparation,
     rabbitmq: new SharedRabbitmq(),
     logs: join(directory, "logs"),
     secrets,
@@ -79,7 +84,7 @@ export async function openEnvironments(
     onStep: progress.step,
     showsChanges: target.file.tables?.watch !== false,
     hasLineHook: target.file.journeys !== undefined,
-    newCalls: target.since?.newCalls,
+    newCalls: newCallsOf(target),
     linksOnlyClients: target.file.journeys !== undefined,
   };
   const { usesLinks, needsProxy, usesStoreProxy } = proxiesOf(target, scenarios, isPlain);
@@ -154,7 +159,7 @@ export async function openEnvironments(
   const further = overlaps && !usesGivenBroker(target.file) && { openAnother };
   try {
     if (!overlaps) await others;
-    return { first: await first, others, failed: signal, ...further, [Symbol.asyncDispose]: dispose };
+    return { first: await first, others, failed: signal, preparation, ...further, [Symbol.asyncDispose]: dispose };
   } catch (error) {
     await dispose();
     throw error;

@@ -15,7 +15,7 @@ import type { CallRuns, NewCalls, WatchedCall } from "../../model/target/selecti
 const DONE = { ran: 1, dropped: 2 };
 
 export class CallWatch {
-  static readonly of = onceFor(({ all }: NewCalls) => new CallWatch(all));
+  static readonly of = onceFor(({ all }: Pick<NewCalls, "all">) => new CallWatch(all));
   readonly #calls: readonly WatchedCall[];
   readonly #files = new Set<string>();
   readonly #ran = new Set<number>();

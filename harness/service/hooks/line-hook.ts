@@ -87,7 +87,7 @@ export class LineHook implements Disposable {
   }
 
   /** Makes each process that starts from now on report when it first runs one of these newly added function calls. */
-  watchCalls(calls: NewCalls): void {
+  watchCalls(calls: Pick<NewCalls, "all">): void {
     if (calls.all.length > 0) this.#watchedCalls = CallWatch.of(calls).addFolder(this.#callsFolder);
   }
 

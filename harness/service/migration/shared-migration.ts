@@ -12,18 +12,24 @@ import { MigrationCache } from "./migration-cache.ts";
 import { type MigrationOptions, ownAddressIn, restoreState, saveState } from "./saved-state.ts";
 
 export class SharedMigration {
-  /** Resolves to the folder with the saved state, or to null if the state cannot be cloned. */
-  #first: Promise<string | null> | null = null;
+  /** The folder with the saved state. Null before the first migration, and if its state cannot be cloned. */
+  saved: string | null = null;
+  #first: Promise<string | null> | null;
   #turn: Promise<void> = Promise.resolve();
+
+  /** `saved` is the result of the first migration, if another process has run that. */
+  constructor(saved?: string | null) {
+    this.#first = saved === undefined ? null : Promise.resolve(saved);
+  }
 
   async apply(reaper: Reaper, options: MigrationOptions): Promise<void> {
     const command = migrationOf(options.start)?.command;
     if (command === undefined) return;
     const isFirst = this.#first === null;
     this.#first ??= migrateFirst(reaper, options, command);
-    const saved = await unlessAborted(options.signal, this.#first);
+    this.saved = await unlessAborted(options.signal, this.#first);
     if (isFirst) return;
-    if (saved !== null) return restoreState(reaper, options, saved);
+    if (this.saved !== null) return restoreState(reaper, options, this.saved);
     // Run the migrations one at a time, because the command may write to the project's folder.
     this.#turn = this.#turn.then(() => runStep(reaper, options, "migrate", command));
     return this.#turn;

@@ -33,7 +33,13 @@ type AfterStart = (first: FirstStart) => Promise<void>;
 export class StartMigration {
   /** Resolves to the folder with the state of an earlier run, or to null. */
   #cached: Promise<string | null> | undefined;
-  #saved: string | null = null;
+  /** The folder with the state after a start, in this run or an earlier one. */
+  saved: string | null = null;
+
+  /** `saved` is the result of the first start, if another process has run that. */
+  constructor(saved?: string | null) {
+    if (saved !== undefined) this.#cached = Promise.resolve(saved);
+  }
 
   /**
    * Call this method before any process of the service starts. Only the first environment gets `afterStart`.
@@ -43,7 +49,8 @@ export class StartMigration {
     if (!mayBeCloned(options)) return { isRestored: false };
     const cache = this.#cached ? undefined : new MigrationCache(reaper, options, options.start.command ?? "");
     this.#cached ??= cache?.find();
-    const saved = (await this.#cached) ?? this.#saved;
+    const saved = (await this.#cached) ?? this.saved;
+    this.saved = saved;
     if (saved !== null) await restoreState(reaper, options, saved);
     if (saved !== null || cache === undefined) return { isRestored: saved !== null };
     const from = performance.now();
@@ -64,11 +71,11 @@ export class StartMigration {
     for (const one of processes) await one.signal("SIGSTOP");
     const useSoFar = cache.useOfCopy();
     try {
-      this.#saved = useSoFar ? await saveLiveState(reaper, options, useSoFar) : null;
+      this.saved = useSoFar ? await saveLiveState(reaper, options, useSoFar) : null;
     } finally {
       for (const one of processes) await one.signal("SIGCONT");
     }
-    if (this.#saved !== null) return cache.keep(this.#saved, useSoFar, firstMs);
+    if (this.saved !== null) return cache.keep(this.saved, useSoFar, firstMs);
     // Store "no gain" first, so that the next run does not stop the service if this restart fails.
     await remember(firstMs);
     await replica.stop();
@@ -81,7 +88,7 @@ export class StartMigration {
     const secondMs = performance.now() - from;
     const stored = await ownAddressIn(reaper, options, saved);
     if (stored === null) {
-      this.#saved = saved;
+      this.saved = saved;
       await remember(secondMs);
       await cache.keep(saved, use, firstMs);
     } else if (firstMs - secondMs >= GAIN_MS) {

@@ -19,12 +19,30 @@ import { withConfigFiles } from "./config-files.ts";
 import { checkMigrations } from "./omitted-migrations.ts";
 import { runStep, type StepOptions } from "./start-step.ts";
 
-/** All environments of a run share one instance. */
+/** The folders with the saved result of `start.migrate`, and of a migration at the start. Null if there is none. */
+export interface Prepared {
+  readonly migrated: string | null;
+  readonly started: string | null;
+}
+
+/** All environments of a process share one instance. */
 export class Preparation {
-  readonly ofStart = new StartMigration();
-  readonly #migration = new SharedMigration();
-  #installed: Promise<void> | null = null;
+  readonly ofStart: StartMigration;
+  readonly #migration: SharedMigration;
+  #installed: Promise<void> | null;
   #stack: Promise<SharedStack> | null = null;
+
+  /** A worker process gets what the main process has `done`. */
+  constructor(done?: Prepared) {
+    this.ofStart = new StartMigration(done?.started);
+    this.#migration = new SharedMigration(done?.migrated);
+    this.#installed = done ? Promise.resolve() : null;
+  }
+
+  /** Read this after the first environment has started. */
+  get done(): Prepared {
+    return { migrated: this.#migration.saved, started: this.ofStart.saved };
+  }
 
   /** Runs `install` first, because the build may need its result. Returns null if the target has no compose file. */
   async openStack(reaper: Reaper, target: Target, options: EnvironmentOptions): Promise<Stack | null> {

@@ -56,6 +56,16 @@ describe("kills", () => {
       ["kill @commit a isAfter", FIRST, ...ofJob.map((one) => `shared-job: ${one}`)],
     ],
     [
+      "a request with no kill of its own gets one in its shared job",
+      { ...NO_KEY, steps: JOB, triesJob: false },
+      [
+        ...ofJob.slice(0, 1),
+        FIRST,
+        "kill-after-only-commit: kill @commit a isAfter",
+        ...ofJob.slice(1).map((one) => `shared-job: ${one}`),
+      ],
+    ],
+    [
       "a file beside the only commit stays open",
       { ...NO_KEY, steps: "commit a", changes: "insert a, insert file:receipts" },
       ["limit: a kill at a commit", FIRST, "kill-after-only-commit: kill @commit a isAfter"],

@@ -4,6 +4,7 @@
  * results only describe what the service does.
  */
 
+import type { Event } from "../../../model/run/event.ts";
 import type { KeyCheck, KeySituation, RouteKey, Seen } from "../../../model/run/key-checks.ts";
 import { isChosen, type ScenarioChoice } from "../../../model/run/route-choice.ts";
 import type { SavedKeyChecks } from "../../../model/run/saved-progress.ts";
@@ -72,6 +73,13 @@ export class KeyChecks implements Disposable {
     this.#judged.set(name, judged);
     for (const scenario of SCENARIOS) if (judged.some(({ id }) => id === scenario.id)) this.#start(scenario);
     for (const [id, reason] of skipped) this.#skipped.set(id, reason);
+  }
+
+  /** Takes over what a worker has recorded about a scenario. Only this process says when the scenario is finished. */
+  adoptState(event: Extract<Event, { type: "scenario" }>): void {
+    const scenario = SCENARIOS.find(({ id }) => id === event.id);
+    if (scenario && event.state === "started") this.#start(scenario);
+    if (scenario && event.state === "skipped") this.#skipped.set(scenario.id, event.reason);
   }
 
   /** Runs the scenarios that the route has not had yet, so a call after a new recording resumes where the last one stopped. */

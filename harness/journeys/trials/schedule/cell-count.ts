@@ -29,6 +29,17 @@ export function cellCountOf({ listed, begun, agenda }: JourneyRun): CellCount {
   return { done: rows.length * SITUATION_IDS.length - left, left, routes, leftMs };
 }
 
+/** Adds up the counts of processes that work side by side. */
+export function joinedCounts(all: readonly CellCount[]): CellCount {
+  const sumOf = (pick: (one: CellCount) => number): number => all.reduce((sum, one) => sum + pick(one), 0);
+  return {
+    done: sumOf(({ done }) => done),
+    left: sumOf(({ left }) => left),
+    routes: { done: sumOf(({ routes }) => routes.done), all: sumOf(({ routes }) => routes.all) },
+    leftMs: Math.max(...all.map(({ leftMs = 0 }) => leftMs)),
+  };
+}
+
 /** Estimates how long the remaining trials of a route take. 0 before the first trial of the run. */
 export function leftMsOf(agenda: Agenda, { run }: JourneyRoute): number {
   const { hasMeasured, parallel } = agenda.costs;

@@ -1,11 +1,16 @@
 /** Applies `--route` and `--shard` to the requests of a recording. */
 import { namesRoute, noSuchRoute, type RouteChoice } from "../../../model/run/route-choice.ts";
-import { type RouteDeal, RouteDealer } from "../../../model/run/route-deal.ts";
+import { type DealtRoute, type RouteDeal, RouteDealer } from "../../../model/run/route-deal.ts";
 import type { JourneyRequest } from "../../record/journey-requests.ts";
 import { TestFailure } from "../../record/record-test.ts";
 
 /** These requests seldom write, and how many of them a test sends may depend on timing. */
 const READING = ["GET", "HEAD", "OPTIONS"];
+
+export function dealtRouteOf({ route, onceBy, measuredKey }: JourneyRequest): DealtRoute {
+  // The experiment that measures a key may end otherwise on another machine.
+  return { route, isPromised: onceBy !== undefined && !measuredKey };
+}
 
 export class ChosenRoutes {
   readonly #choice: RouteChoice;
@@ -38,8 +43,7 @@ export class ChosenRoutes {
     dealer.deal(
       tested
         .filter(({ request, response }) => !READING.includes(request.method) && response.status < 400)
-        // The experiment that measures a key may end otherwise on another machine.
-        .map(({ route, onceBy, measuredKey }) => ({ route, isPromised: onceBy !== undefined && !measuredKey })),
+        .map(dealtRouteOf),
     );
     const writing = tested.filter(({ changes }) => changes.length > 0);
     const spare = writing.findLast(({ request }) => !READING.includes(request.method)) ?? writing[0] ?? tested.at(-1);
@@ -51,6 +55,7 @@ export class ChosenRoutes {
 
   wants(request: JourneyRequest): boolean {
     this.#noteName(request);
+    if (this.#choice.share) return this.#choice.share.routes.includes(request.route);
     return this.#isNamed(request.route) && (this.#dealer?.isOwn(request.route) ?? true);
   }
 

@@ -18,6 +18,8 @@ export interface Listing {
   readonly agenda: Agenda;
   /** The routes of the first environment that get all their trials. */
   readonly routes: ReadonlyMap<string, JourneyRoute>;
+  /** These routes, and those of the other workers. */
+  readonly ofWholeRun: readonly JourneyRoute[];
 }
 
 export async function deriveList({ agenda, routes }: Listing, route: JourneyRoute, isQuick: boolean): Promise<void> {

@@ -33,7 +33,17 @@ const SETUP_MS = 3_000;
 /** The cores are judged over this time, which is longer than a single wait for late writes. */
 const WINDOW_MS = 4_000;
 
+/** Says why the service must run only once, if that is so. */
+export function obstacleToCopies({ file, service, target }: JourneyRun): string | undefined {
+  if (file.environments === 1) return "the journey has `environments: 1`";
+  if (file.port !== undefined) return "the test needs a fixed `port`";
+  if (!service.running.folder?.copy) return "it runs in your own folder, and not in the sandbox's copy";
+  return target.stores.unrestored.length > 0 ? "it has a store that Idemproof cannot restore" : undefined;
+}
+
 export class FurtherEnvironments {
+  /** The worker processes that share this machine, and the limit of `environments`. */
+  processes = 1;
   readonly #first: JourneyRun;
   readonly #isQuick: boolean;
   /** Estimates the CPU time for starting an environment, from what the first one's replicas have used so far. */
@@ -66,7 +76,8 @@ export class FurtherEnvironments {
   /** Starts the environments that the target file asks for, or a second one for many routes. */
   growFor(routes: number): void {
     const isEarly = routes >= MANY_ROUTES && this.#isCheap && this.#runs.length === 0;
-    this.#growTo(this.#first.file.environments ?? (isEarly && this.#paysOff(Infinity) ? 2 : 1));
+    const { environments } = this.#first.file;
+    this.#growTo(environments ? Math.floor(environments / this.processes) : isEarly && this.#paysOff(Infinity) ? 2 : 1);
   }
 
   /** Call this after the recording. From then on, it adds an environment whenever that pays off. */
@@ -74,7 +85,10 @@ export class FurtherEnvironments {
     this.#recordingMs = performance.now() - this.#beganAt;
     this.growFor(routes);
     if (this.#first.file.environments !== undefined) return;
-    const most = Math.min(ENVIRONMENTS_MAX.all, ENVIRONMENTS_MAX.ofEachCore * availableParallelism());
+    const most = Math.min(
+      ENVIRONMENTS_MAX.all,
+      Math.floor((ENVIRONMENTS_MAX.ofEachCore * availableParallelism()) / this.processes),
+    );
     // Begin a new window, because the recording mostly waits.
     this.#capacity.idleCores();
     this.#timer = setInterval(() => {
@@ -91,9 +105,9 @@ export class FurtherEnvironments {
 
   #paysOff(workMs: number): boolean {
     const { trialWatch, running } = this.#first.service;
-    const cores = availableParallelism();
+    const cores = availableParallelism() / this.processes;
     // The running trials need a core, even if they have only waited lately.
-    const idleCores = Math.min(this.#capacity.idleCores(), cores - 1);
+    const idleCores = Math.min(this.#capacity.idleCores() / this.processes, cores - 1);
     return paysOff({
       environments: this.#runs.length + 1,
       cores,
@@ -105,9 +119,8 @@ export class FurtherEnvironments {
   }
 
   #growTo(count: number): void {
-    const { file, service, target } = this.#first;
-    // Stay with one environment if the copies would share a port, a folder, or a store.
-    if (file.port !== undefined || !service.running.folder?.copy || target.stores.unrestored.length > 0) return;
+    const { service } = this.#first;
+    if (obstacleToCopies(this.#first) !== undefined) return;
     while (this.#runs.length + 1 < count) {
       const start = new AbortController();
       this.#starting.add(start);

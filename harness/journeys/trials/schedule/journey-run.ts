@@ -63,6 +63,10 @@ export class JourneyRun {
   needsFixedIds = false;
   /** Receives the requests of the first recording, before any of them is chosen. */
   onRequests: ((all: readonly JourneyRequest[]) => Promise<void>) | undefined;
+  /** The routes whose trials run in other worker processes. */
+  elsewhere: readonly string[] = [];
+  /** Their requests get baselines here too, so that all processes agree on which route plays a race. */
+  #ofOthers: readonly JourneyRoute[] = [];
   /** The routes that have had their baselines, keyed by name, in the order of the recording. */
   readonly #routes = new Map<string, JourneyRoute>();
   /** The routes that seem to write, kept until the baselines are done so that an interrupted run can still list them. */
@@ -117,12 +121,7 @@ export class JourneyRun {
     const writing = all.filter((one) => one.changes.length > 0 && isWanted(one));
     const distinct = firstOfEach(writing, ({ shape }) => shape);
     onRecorded(distinct.filter(({ name }) => this.agenda.listOf(name).depth !== "repeat").length);
-    this.#waiting = await Promise.all(
-      distinct.map((request) => {
-        const setting = new RouteSetting(this, request, request.before);
-        return this.#madeOf({ request, setting, problem: NOT_BEGUN }, all);
-      }),
-    );
+    this.#waiting = await this.unbegun(distinct, all);
     this.#roles = await rolesIn(this, withoutJobs(all));
     // Wait for background work from the experiments on table roles, so that it does not end up in the first baseline.
     await this.target.waits.settle(latestWorkMs(this.target, all));
@@ -140,8 +139,30 @@ export class JourneyRun {
     }
     this.#waiting = [];
     this.compareRepeats();
+    const others =
+      this.elsewhere.length > 0 ? await this.#writersAmong(all, (one) => this.elsewhere.includes(one.route)) : [];
+    this.#ofOthers = await Promise.all(others.map((one) => this.#madeOf(one, all)));
     this.agenda.isSurveyed = true;
     this.agenda.selectMore?.();
+    this.#noteLostRoutes(all, isWanted);
+  }
+
+  /** Stands for requests that have had no baseline yet. */
+  unbegun(some: readonly JourneyRequest[], all: readonly JourneyRequest[]): Promise<readonly JourneyRoute[]> {
+    const routeOf = (request: JourneyRequest) =>
+      this.#madeOf({ request, setting: new RouteSetting(this, request, request.before), problem: NOT_BEGUN }, all);
+    return Promise.all(firstOfEach(some, ({ shape }) => shape).map(routeOf));
+  }
+
+  /** Plays the baselines of routes that a worker has given back. `isWanted` accepts all routes of this process. */
+  async takeBack(routes: readonly string[], isWanted: Choice): Promise<void> {
+    const all = this.#recorded ?? [];
+    await this.#routesAmong(all, ({ route }) => routes.includes(route));
+    this.#sortRoutes(all);
+    this.#noteLostRoutes(all, (one) => isWanted(one) || routes.includes(one.route));
+  }
+
+  #noteLostRoutes(all: readonly JourneyRequest[], isWanted: Choice): void {
     // A route that `--since` has not selected is lost only if it no longer writes, and not if its replay fails.
     const unselected = all.filter((one) => !this.#isSelected(one) && one.changes.length > 0);
     const playing = [
@@ -169,6 +190,15 @@ export class JourneyRun {
   /** The played routes that are selected, keyed by name, in the order of the recording. */
   get routes(): ReadonlyMap<string, JourneyRoute> {
     return new Map([...this.#routes].filter(([, { request }]) => this.#isSelected(request)));
+  }
+
+  /** The routes that get all their trials in any process, in the order of the recording. */
+  get ofWholeRun(): readonly JourneyRoute[] {
+    const { routes } = this;
+    const others = this.#ofOthers.filter(({ run }) => !routes.has(run.name));
+    const placeOf = ({ run }: JourneyRoute) => this.#recorded?.findIndex(({ name }) => name === run.name) ?? 0;
+    const all = [...routes.values(), ...others];
+    return others.length === 0 ? all : all.sort((one, other) => placeOf(one) - placeOf(other));
   }
 
   /** The played routes, and those that still wait for their baseline. */
@@ -263,9 +293,7 @@ export class JourneyRun {
     const routes: JourneyRoute[] = [];
     const shown = this.#waiting.find(({ request }) => stretch.includes(request));
     if (shown) this.service.trialWatch?.tell(`baselines: ${shown.run.name}`, "baselines");
-    const writers = await (this.gaps
-      ? this.gaps.cleanWriters(this, all, isWanted, stretch)
-      : findWriters(this, all, isWanted, stretch));
+    const writers = await this.#writersAmong(all, isWanted, stretch);
     this.#roles ??= await rolesIn(this, withoutJobs(all));
     for (const writer of writers) {
       const { request } = writer;
@@ -276,6 +304,10 @@ export class JourneyRun {
       routes.push(await this.routeOf(writer, all));
     }
     return routes;
+  }
+
+  #writersAmong(all: readonly JourneyRequest[], isWanted: Choice, stretch: Stretch = all): Promise<readonly Writer[]> {
+    return this.gaps ? this.gaps.cleanWriters(this, all, isWanted, stretch) : findWriters(this, all, isWanted, stretch);
   }
 
   async #recordTest(): Promise<RecordedTest> {

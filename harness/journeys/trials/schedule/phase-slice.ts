@@ -12,7 +12,7 @@ const SLOW_RESTART_MS = 5_000;
 
 /** Plays one turn (time slice) of a phase, and returns whether the route has finished that phase. */
 export async function playSlice(
-  { agenda, routes }: Listing,
+  { agenda, ofWholeRun }: Listing,
   task: Task,
   extent: Pick<Extent, "isQuick" | "triesJob">,
 ): Promise<boolean> {
@@ -40,7 +40,7 @@ export async function playSlice(
   const share = async (parts: readonly Part[]) =>
     void ((await begun.parts.play(agenda.progress?.openParts(route, parts) ?? parts)) || turn.yield());
   const hasEnded = await turn.take(slice, async () => {
-    await phase.play(route, { ...extent, opening, isFirstPass: !list.isSelected, share }, [...routes.values()]);
+    await phase.play(route, { ...extent, opening, isFirstPass: !list.isSelected, share }, ofWholeRun);
     if (opening === undefined) return;
     list.openings.delete(phase);
     list.opened.add(phase);

@@ -112,10 +112,8 @@ export class Recheck {
     for (const name of requests)
       await this.#on(name, (route) => {
         // Hide the other routes. Otherwise a pair, or a shared job, could be left to one that does not get this phase.
-        return new PhaseRunner({ agenda, routes: new Map([[name, route]]) }, [route], this.#isQuick).playWhole({
-          phase,
-          route,
-        });
+        const alone = { agenda, routes: new Map([[name, route]]), ofWholeRun: [route] };
+        return new PhaseRunner(alone, [route], this.#isQuick).playWhole({ phase, route });
       });
   }
 

@@ -43,7 +43,7 @@ export function recordOf(
   const notTested = reasons || undefined;
   const tables = [...tablesIn(all.at(-1)?.after ?? journey.target.origin.first)];
   const undeclared = refusedCallsOf(journey, route);
-  const tested = [...journey.routes.values()].map(({ request }) => request.route);
+  const tested = journey.ofWholeRun.map(({ request }) => request.route);
   const doubts = journey.target.noise.doubts.of(group.facts.route, tested);
   const obstacles = new Set([
     ...journey.obstacles,

@@ -1,9 +1,8 @@
 /** Measures whether this machine has room for one more copy of the service. */
-import { cpus, freemem } from "node:os";
+import { cpus } from "node:os";
 import { performance } from "node:perf_hooks";
+import { COPY_BYTES, freeBytes } from "../../../service/machine/free-memory.ts";
 
-/** A copy has two replicas, its workers, and a database. This leaves room for a large one. */
-const FREE_BYTES_MIN = 2 * 1024 ** 3;
 /** All copies share the one thread of this process. Above this share of it, they would wait for each other. */
 const THREAD_BUSY_MAX = 0.6;
 
@@ -15,12 +14,7 @@ export class SpareCapacity {
     const [before, now] = [this.#last, sample()];
     this.#last = now;
     const { utilization } = performance.eventLoopUtilization(now.loop, before.loop);
-    // A container may have less memory than its host.
-    const freeBytes = Math.min(
-      process.platform === "linux" ? freemem() : Infinity,
-      process.constrainedMemory() ? process.availableMemory() : Infinity,
-    );
-    if (utilization > THREAD_BUSY_MAX || freeBytes < FREE_BYTES_MIN) return 0;
+    if (utilization > THREAD_BUSY_MAX || freeBytes() < COPY_BYTES) return 0;
     return (now.idleMs - before.idleMs) / Math.max(1, now.at - before.at);
   }
 }

@@ -4,6 +4,7 @@
  */
 
 import type { CoveredRecording, NewWrites, Selection } from "../../../model/target/selection.ts";
+import { newCallsOf } from "../../../model/target/target.ts";
 import { CallWatch } from "../../../service/hooks/call-watch.ts";
 import type { JourneyContext } from "../../journey-context.ts";
 import type { RouteCensus } from "../../record/routes/route-census.ts";
@@ -26,7 +27,7 @@ export class UnrunWrites implements Disposable {
 
   constructor(service: JourneyContext, journeys: number, census: RouteCensus) {
     this.#census = census;
-    const { newCalls } = service.target.since ?? {};
+    const newCalls = newCallsOf(service.target);
     this.#service = service;
     this.#journeysLeft = journeys;
     this.#watch = newCalls && CallWatch.of(newCalls);
@@ -54,6 +55,11 @@ export class UnrunWrites implements Disposable {
    */
   get left(): Pick<Selection, "unrunWrites" | "unwatched"> {
     return (this.#watch && this.#writes?.leftAfter(this.#watch.runs, this.#census.unreached)) ?? {};
+  }
+
+  /** Adds the calls that have run in a worker. */
+  addRan(ids: readonly number[]): void {
+    this.#watch?.addRan(ids);
   }
 
   [Symbol.dispose](): void {

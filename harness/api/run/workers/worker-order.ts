@@ -1,0 +1,37 @@
+/** All that a worker process gets from the main process. It reads no target file and no command line itself. */
+
+import type { RunFacts } from "../../../model/run/event.ts";
+import type { EarlierRuns } from "../../../model/run/saved-progress.ts";
+import type { RelatedStep } from "../../../model/run/scenario.ts";
+import type { WatchedCall } from "../../../model/target/selection.ts";
+import type { Target } from "../../../model/target/target.ts";
+import type { EnvironmentsOptions } from "../../../operations/run/environments.ts";
+import type { Prepared } from "../../../service/start/preparation.ts";
+import type { WatchChoices } from "../failure-watch.ts";
+import type { Numbering } from "../stages.ts";
+
+export interface WorkerOptions extends Pick<EnvironmentsOptions, "size" | "backends" | "directory"> {
+  readonly timeoutMs: number;
+}
+
+export interface WorkerOrder {
+  /** Without its functions, which cannot be sent. */
+  readonly target: Omit<Target, "since" | "sources" | "texts" | "routesInCode">;
+  readonly environmentSecrets: readonly string[];
+  /** With `--since`: the new calls in the service's code, of which the worker reports those that run. */
+  readonly newCalls: readonly WatchedCall[] | undefined;
+  readonly step: RelatedStep;
+  readonly options: WorkerOptions;
+  readonly prepared: Prepared;
+  readonly numbering: Numbering;
+  /** The path of the run's history, to which the paths of logs are relative. */
+  readonly history: string;
+  readonly run: RunFacts;
+  readonly watch: WatchChoices;
+  /** What earlier runs have saved about the routes of this worker. */
+  readonly earlier: EarlierRuns;
+  /** The time until `--budget` ends the run. */
+  readonly leftMs: number | undefined;
+}
+
+export type ToWorker = WorkerOrder | "stop";

@@ -1,0 +1,38 @@
+/** What the main process of a run and its workers tell each other. A worker is a shard that the run starts itself. */
+
+import type { Event } from "./event.ts";
+import type { CellCount } from "./progress.ts";
+import type { RouteGroup } from "./route-group.ts";
+import type { ProgressEntry } from "./saved-progress.ts";
+import type { RelatedStep } from "./scenario.ts";
+
+export type WorkerMessage =
+  | { readonly type: "event"; readonly event: Event }
+  | { readonly type: "progress"; readonly entries: readonly ProgressEntry[] }
+  | { readonly type: "count"; readonly count: CellCount }
+  | { readonly type: "failure"; readonly group: RouteGroup }
+  | {
+      /** The last message. A worker that exits without it is lost. */
+      readonly type: "end";
+      /** Why the worker has not finished its trials. */
+      readonly error?: string;
+      /** The variables of each script, by the reference of its trial. */
+      readonly variables: readonly (readonly [string, Readonly<Record<string, string>>])[];
+    };
+
+export interface RunningWorker {
+  /** Such as `worker 2`. The main process is worker 1. */
+  readonly name: string;
+  /** Resolves after the last message. If the worker was lost, it resolves to the cause. */
+  readonly ended: Promise<string | undefined>;
+  /** Asks the worker to send what it has, and to stop. */
+  stop(): void;
+}
+
+export interface Workers {
+  /** How many processes should share this many routes. `obstacle` says why copies of the service would collide. */
+  countFor(routes: number, obstacle: string | undefined): number;
+  start(step: RelatedStep, onMessage: (message: WorkerMessage) => void): RunningWorker;
+  /** Writes an event of a worker to the history. */
+  record(event: Event): void;
+}
