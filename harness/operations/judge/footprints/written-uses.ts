@@ -110,8 +110,12 @@ export function writtenUses(
     const wonAt = witnesses.reduce((first, one) => Math.min(first, one.completedAt), Infinity);
     const isAcceptedAfterDecline = witnesses.length > 0 && hasOvercomeDecline(history, reference);
     const isValid = plain.has(use) && (isAcceptedAfterDecline || !wasDeclined(history, reference));
+    // Lists the fields of `use`. After a spread, V8 gives each object its own shape, and all later loops are slow.
     return {
-      ...use,
+      reference,
+      operations,
+      attempts,
+      requests,
       writes: written.get(reference) ?? [],
       endpoints,
       isPlain,
