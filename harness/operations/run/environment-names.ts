@@ -13,16 +13,18 @@ import type { RunSize } from "./plan-context.ts";
 
 /** More environments can wait for more leases in parallel. A quick run uses fewer, because each takes time to start. */
 const FAULTY_ENVIRONMENTS_MAX = { usual: 3, quick: 2 };
+/** The spare environments of a full run without jobs. Any other run gets one: it is short, or may start slowly. */
+const SPARES_MAX = 2;
 /**
- * If the first replica starts within this time, the run gets an extra environment. With a slower start, it would cost
- * more time than it saves. The limit is higher with jobs, because their faults spend most time waiting.
+ * If the first replica starts within this time, the run gets the spare environments. With a slower start, they would
+ * cost more time than they save. A longer run saves more, and faults in jobs spend most time waiting.
  */
-const CHEAP_START_MS = { usual: 2_000, withJobs: 8_000 };
+const CHEAP_START_MS = { quick: 2_000, usual: 4_000, withJobs: 8_000 };
 
 interface EnvironmentNames {
   readonly names: readonly StageName[];
-  /** An extra environment, which starts only if the run's first replica was ready within `withinMs`. */
-  readonly spare?: { readonly name: StageName; readonly withinMs: number };
+  /** Extra environments, which start only if the run's first replica was ready within `withinMs`. */
+  readonly spare?: { readonly names: readonly StageName[]; readonly withinMs: number };
 }
 
 export function environmentNames(
@@ -34,12 +36,15 @@ export function environmentNames(
   const { file } = target;
   const most = faultyEnvironmentsMax(target, size);
   const names = stageNames(target, scenarios, most);
-  const name = stageNames(target, scenarios, most + 1)[names.length];
+  const hasJobs = speaksOfWork(file);
+  const extra = size.takesTurns || hasJobs ? 1 : SPARES_MAX;
+  const spares = stageNames(target, scenarios, most + extra).slice(names.length);
   // Most scenarios that wait for a lease need two replicas. A user-provided server is ruled out, because its
   // connections are limited.
   const isUseful = most > 1 && (file.start?.replicas ?? 0) > 1 && startsOnItsOwn(target, backends);
-  if (name === undefined || !isUseful) return { names };
-  return { names, spare: { name, withinMs: CHEAP_START_MS[speaksOfWork(file) ? "withJobs" : "usual"] } };
+  if (spares.length === 0 || !isUseful) return { names };
+  const withinMs = CHEAP_START_MS[hasJobs ? "withJobs" : size.takesTurns ? "quick" : "usual"];
+  return { names, spare: { names: spares, withinMs } };
 }
 
 /** Whether environments start independently: they share no user-provided server, and there is no `prepare` command. */

@@ -124,7 +124,8 @@ export async function openEnvironments(
     }
     if (spare !== undefined) {
       await headStart.untilFirstReplica();
-      if (performance.now() - began < spare.withinMs) open(spare.name, turnOf(otherNames.length));
+      if (performance.now() - began < spare.withinMs)
+        for (const name of spare.names) open(name, turnOf(otherNames.length));
     }
     await Promise.allSettled(opening);
     isStarting = false;

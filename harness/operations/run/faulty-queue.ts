@@ -114,6 +114,11 @@ export function rankOfWork({ isLong }: Scenario, isExpected: boolean, mayEndEarl
   return mayEndEarly ? 0.5 : -2;
 }
 
+/** Only one environment can run the network faults. Among many, it leaves all that ranks before them to the others. */
+export function roleAmongMany({ name }: Stage): Role {
+  return name === LINKED_STAGE ? { leaves: (one) => !one.usesLinks && rankOf(one) < 2 } : {};
+}
+
 /**
  * Assigns roles to the faulty environments of a run with jobs. `fromLast` is 0 for the last environment.
  * - The last one learns the jobs, which takes seconds, and then runs faults in jobs.

@@ -87,3 +87,26 @@ test("with --bail, a scenario of high yield ends the run before a background sce
     background: expect.stringContaining("--bail"),
   });
 });
+
+test("among four faulty environments, one begins with the network faults, and the others with the longest", async () => {
+  const directory = await mkdtemp(join(tmpdir(), "idemproof-running-order-"));
+  onTestFinished(() => rm(directory, { recursive: true }));
+  const path = join(directory, "history.ndjson");
+  const waiting = (id: string, ms: number, facts: Partial<Scenario> = { isLong: true }) =>
+    scenario(id, { faulty: true, plan: () => [{ do: "wait", ms }], ...facts });
+  const scenarios = [
+    waiting("brief", 1),
+    waiting("longer", 2),
+    waiting("longest", 3),
+    waiting("network", 1, { isLong: true, usesLinks: true }),
+    waiting("interleavings", 1, { usesStoreProxy: true }),
+  ];
+  {
+    await using server = await serving((_, respond) => respond({}));
+    await using stage = await stageAt(server.url, null, path);
+    const faulty = ([1, 2, 3, 4] as const).map((number) => ({ ...stage, name: `faulty-${number}` as const }));
+    await runAll([stage, ...faulty], scenarios, { ...QUICK, takesTurns: false }, { step() {}, scenario() {} });
+  }
+  const { scenarios: played } = await readHistory(path);
+  expect(played.map(({ scenario: { id } }) => id)).toEqual(["network", "interleavings", "longest", "longer", "brief"]);
+});

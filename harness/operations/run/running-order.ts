@@ -11,8 +11,18 @@ import type { Progress } from "../../model/run/progress.ts";
 import type { Plan, Scenario } from "../../model/run/scenario.ts";
 import type { SkipKind } from "../../model/run/skip-kind.ts";
 import { Budget, type BudgetWatch, harmRankOf } from "./budget.ts";
+import { expectedMs } from "./expected-time.ts";
 import { failedRestart } from "./failed-restart.ts";
-import { byYield, FaultyQueue, rankOf, rankOfWork, roleWithJobs, type Turn, urgencyOf } from "./faulty-queue.ts";
+import {
+  byYield,
+  FaultyQueue,
+  rankOf,
+  rankOfWork,
+  roleAmongMany,
+  roleWithJobs,
+  type Turn,
+  urgencyOf,
+} from "./faulty-queue.ts";
 import { planContextOf, type RunSize } from "./plan-context.ts";
 import { untilRefundsAreDue } from "./record-calls.ts";
 import { Spent } from "./remote/meter.ts";
@@ -49,6 +59,9 @@ interface Setting {
  * severalfold.
  */
 const OPENING_YIELD = 10;
+
+/** With this many faulty environments, the longest chain of scenarios decides how long the run takes. */
+const WIDE_ENVIRONMENTS_MIN = 4;
 
 export const ENDED_EARLY = { reason: "left out, because the run ended early", kind: "left-out" } as const;
 const FAILED_EARLY = {
@@ -138,7 +151,9 @@ async function runWaiting(
       : hasBudget
         ? urgencyOf(one, isCore(one))
         : rankOf(one);
-  const queue = new FaultyQueue(scenarios, rank, (turn) => hasNetworkFault(planFor(turn)));
+  const isWide = faulty.length >= WIDE_ENVIRONMENTS_MIN && !mayEndEarly && !work?.isExpected;
+  const ordered = isWide ? longestFirst(scenarios, calm, size) : scenarios;
+  const queue = new FaultyQueue(ordered, rank, (turn) => hasNetworkFault(planFor(turn)));
   const faultFree = scenarios.filter((scenario) => !scenario.faulty);
   const opening = watch?.bail && !hasCap ? faultFree.filter((scenario) => (scenario.yield ?? 0) >= OPENING_YIELD) : [];
   const background = faultFree.filter((scenario) => scenario.isBackground && !opening.includes(scenario));
@@ -157,7 +172,7 @@ async function runWaiting(
   const disturbed = (signal: AbortSignal): readonly Promise<void>[] =>
     faulty.map((stage, index) => {
       const role = work?.isExpected ? roleWithJobs(faulty.length - 1 - index, () => work.isLearned) : undefined;
-      return runEach(queue.turnsOf({ ...stage, signal }, progress, role));
+      return runEach(queue.turnsOf({ ...stage, signal }, progress, isWide ? roleAmongMany(stage) : role));
     });
   const stop = [calm.signal, budget.signal];
   if (!faulty.includes(calm) && !(isLimited && calm.target.file.start === undefined)) {
@@ -167,6 +182,15 @@ async function runWaiting(
   // All scenarios share one service here, so run the fault-free ones before any fault is injected.
   await allOrNone(stop, undisturbed);
   await allOrNone(stop, disturbed);
+}
+
+function longestFirst(scenarios: readonly Scenario[], { target, running }: Stage, size: RunSize): readonly Scenario[] {
+  const weighed = scenarios.map((scenario) => {
+    const context = planContextOf(target, running, size, scenario);
+    const plan = scenario.faulty && planOf(scenario, context);
+    return { scenario, ms: Array.isArray(plan) ? expectedMs(plan, context) : 0 };
+  });
+  return weighed.sort((one, other) => other.ms - one.ms).map(({ scenario }) => scenario);
 }
 
 /** Plays the plan. Records the scenario as skipped if it has none, or if the budget cuts it short. */
