@@ -23,7 +23,7 @@ test("a pass shows each route and its report, and --verbose has the lists and th
       .filter((line) => !line.startsWith("  ✓")).length,
   ).toBeLessThanOrEqual(16);
   expect(stdout).toMatch(
-    /\nreport: out\/report.html\n(all details: .*\n)?to measure what the keys cost .* bench\nPASS {2}3 routes: 3 passed; \d+ trials in .* s\n$/,
+    /\nreport: out\/report.html\n(all details: .*\n)?PASS {2}3 routes: 3 passed; \d+ trials in .* s\n$/,
   );
   expect(stdout).not.toContain("\nChecks\n");
   const verbose = await check("pass", "--verbose");

@@ -24,7 +24,6 @@ import { isUnchanged, selectionLines, unchangedText } from "../../report/reporte
 import { type TerminalOptions, terminalReport } from "../../report/reporters/terminal/terminal.ts";
 import { briefReport } from "../../report/reporters/terminal/terminal-brief.ts";
 import { annotationsOf } from "./annotations.ts";
-import { costHint } from "./cost-hint.ts";
 import { writeJobSummary } from "./job-summary.ts";
 import { withNotice } from "./notice.ts";
 
@@ -61,8 +60,7 @@ export function readableReport(report: Report, options: Printing & TerminalOptio
       .join("\n");
   // Only verbose output needs this line, because the brief report already shows the path of report.html.
   const folder = isVerbose() && directory !== null ? `reports in ${shownPath(directory)}` : null;
-  const notices = [notice, costHint(report, options.isNarrowed), folder];
-  return withNotice((isVerbose() ? terminalReport : briefReport)(report, options), ...notices);
+  return withNotice((isVerbose() ? terminalReport : briefReport)(report, options), notice, folder);
 }
 
 export function terminalOptions(judgement: Judgement | null, directory: string | null): TerminalOptions {

@@ -30,6 +30,12 @@ export interface BenchOptions {
   readonly progress: Progress;
 }
 
+/** The options that start a target and send its load. */
+export type LoadOptions = Pick<
+  BenchOptions,
+  "load" | "choices" | "thresholds" | "backends" | "timeoutMs" | "directory" | "signal" | "progress"
+>;
+
 /** A target with this many seconds of requests in flight is far behind. More requests would only fill the memory. */
 const IN_FLIGHT_SECONDS = 2;
 const IN_FLIGHT_MIN = 1_000;

@@ -22,7 +22,7 @@ import { unlessOverdue } from "../../operations/run/wind-down.ts";
 import { endedProcessOf } from "../../service/running-target.ts";
 import { allowanceOf } from "../remote/allowance.ts";
 import { Sender } from "../sender/sender.ts";
-import { type BenchOptions, inFlightMaxOf } from "./bench-options.ts";
+import { type BenchOptions, inFlightMaxOf, type LoadOptions } from "./bench-options.ts";
 import { finishedReport, judgedBy, type MeasuredTarget } from "./finished-report.ts";
 import { generate } from "./generator.ts";
 import { withKeyHolders } from "./key-holders.ts";
@@ -144,7 +144,7 @@ function lossIn(benches: readonly TargetBench[]): string | null {
  * Returns the function that sends one round of the load. If a target's process exits, the round stops but keeps its
  * measurements.
  */
-function senderTo(benches: readonly TargetBench[], { signal, progress, timeoutMs }: BenchOptions): SendRound {
+export function senderTo(benches: readonly TargetBench[], { signal, progress, timeoutMs }: LoadOptions): SendRound {
   const slowMs = benches.map(({ operation }) => (operation.classes.includes("conflict") ? operation.slowMs : null));
   let round = 0;
   return async (schedule, load) => {

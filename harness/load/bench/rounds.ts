@@ -6,7 +6,7 @@
 
 import type { Micros } from "../../model/target/operation.ts";
 import { watchOtherWork } from "../other-work.ts";
-import type { BenchOptions } from "./bench-options.ts";
+import type { LoadOptions } from "./bench-options.ts";
 import { capacityOf, type MeasuredCapacity } from "./capacity.ts";
 import type { Generated } from "./generator.ts";
 import { lackOf } from "./precision.ts";
@@ -43,7 +43,7 @@ export interface Loaded {
   readonly otherWork: number;
 }
 
-export async function underLoad(subjects: readonly Subject[], send: SendRound, options: BenchOptions): Promise<Loaded> {
+export async function underLoad(subjects: readonly Subject[], send: SendRound, options: LoadOptions): Promise<Loaded> {
   const { load: wanted, signal, progress } = options;
   const capacities: MeasuredCapacity[] = [];
   for (const subject of wanted.rate === null ? subjects : []) {

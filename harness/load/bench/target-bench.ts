@@ -22,7 +22,7 @@ import { mainDatabases } from "../../service/stores/list.ts";
 import { calmEnvironment } from "../calm-environment.ts";
 import { allowanceOf } from "../remote/allowance.ts";
 import { Sender } from "../sender/sender.ts";
-import { type BenchOptions, inFlightMaxOf } from "./bench-options.ts";
+import { type BenchOptions, inFlightMaxOf, type LoadOptions } from "./bench-options.ts";
 import { commitCaveats } from "./caveats/cheap-commits.ts";
 import { developmentCaveats } from "./caveats/development-server.ts";
 import { type MeasuredCleanup, measureCleanup } from "./cleanup.ts";
@@ -93,7 +93,7 @@ export class TargetBench implements Subject, AsyncDisposable {
     given: MeasuredOperation,
     isOneOfMany: boolean,
     now: () => number,
-    options: BenchOptions,
+    options: LoadOptions,
   ): Promise<TargetBench> {
     const { target } = given;
     const { signal, timeoutMs } = options;

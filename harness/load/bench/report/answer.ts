@@ -80,7 +80,7 @@ export function capacityText(rate: number): string {
   return countOf(Number(rate.toPrecision(2)));
 }
 
-function timeRange(micros: readonly number[]): string {
+export function timeRange(micros: readonly number[]): string {
   const text = (value: number): string => countOf(Number((value / 1000).toPrecision(Math.abs(value) < 1e4 ? 2 : 3)));
   return `${range(micros, text)} ms`;
 }
