@@ -3,8 +3,11 @@ import { createServer, type Server, type ServerResponse } from "node:http";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { playsIn } from "../dev/benchmarks/play-count.ts";
+import { readUsage, usageVariables } from "../dev/benchmarks/usage-log.ts";
 import { missingLines } from "../dev/docs/shown-lines.ts";
 import { PROJECT, runProcess } from "../dev/testing/command.ts";
+import type { Report } from "../report/report.ts";
 import { readTarget } from "../target-file/target-file.ts";
 
 const pages = await Promise.all(
@@ -21,6 +24,11 @@ const BENCH = "npx idemproof bench --threshold 'first-use.p50.difference < 15ms'
 const DEMO = "npm run demo";
 /** Installation comes before the tests, and a test that runs all tests would never end. */
 const NOT_FROM_HERE = ["npm ci", "npm test", DEMO, ZOO, BENCH];
+/**
+ * The most work that the demo may do. It takes 204 plays, 378 requests, and about 655 readings, also on busy cores.
+ * A stalled machine may repeat a few plays, so each limit is a little higher. 0.11.0 took 869 readings.
+ */
+const DEMO_MAX = { plays: 225, requests: 415, readings: 750 };
 
 let server: Server;
 let directory = "";
@@ -60,6 +68,15 @@ function canonical(body: string): string {
   return JSON.stringify(Object.entries(JSON.parse(body) as object).sort());
 }
 
+async function countsOfDemo(): Promise<typeof DEMO_MAX> {
+  const report: Report = JSON.parse(await readFile(join(directory, "demo", "report.json"), "utf8"));
+  return {
+    plays: await playsIn(join(directory, "demo", "history.ndjson")),
+    requests: report.attempts,
+    readings: readUsage(join(directory, "usage.ndjson")).reduce((sum, { readings }) => sum + readings, 0),
+  };
+}
+
 describe("the commands of the README and the manual", () => {
   test.each(commands.filter((command) => !NOT_FROM_HERE.includes(command)))(
     "%s",
@@ -80,13 +97,19 @@ describe("the commands of the README and the manual", () => {
     },
   );
 
-  test("the demo prints the failure that the README shows, and fetches no Toxiproxy", async () => {
+  test("the demo prints the failure that the README shows, fetches no Toxiproxy, and does no more work", async () => {
     const [, shown = ""] = /^```text\n([\s\S]*?)^```/m.exec(pages[0] ?? "") ?? [];
     const line = `${DEMO} -s -- --report-dir ${join(directory, "demo")}`;
-    const { code, stdout, stderr } = await runProcess("/bin/sh", ["-c", line], { env: { IDEMPROOF_VERBOSE: "0" } });
+    const env = { IDEMPROOF_VERBOSE: "0", ...usageVariables(join(directory, "usage.ndjson")) };
+    const { code, stdout, stderr } = await runProcess("/bin/sh", ["-c", line], { env });
     expect([code, missingLines(shown, stdout)], `${stdout}\n${stderr}`).toEqual([1, []]);
     expect(stdout).not.toContain("Toxiproxy");
     expect(await readdir(join(directory, "demo", "logs"))).not.toContainEqual(expect.stringContaining("toxiproxy"));
+    const counts = await countsOfDemo();
+    const wrong = (["plays", "requests", "readings"] as const).filter(
+      (name) => !counts[name] || counts[name] > DEMO_MAX[name],
+    );
+    expect(wrong, `found ${JSON.stringify(counts)}, expected from 1 to ${JSON.stringify(DEMO_MAX)}`).toEqual([]);
   });
 
   test("begin with those of the first screen", () => {

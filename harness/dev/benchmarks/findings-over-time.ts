@@ -4,6 +4,7 @@
  */
 
 import { storedRun } from "../../api/stored-run.ts";
+import { escaped } from "../../core/escaped.ts";
 import { toldCauses } from "../../report/reporters/failures/told-causes.ts";
 
 export interface Moment {
@@ -44,4 +45,11 @@ export async function findingsOverTime(historyPath: string): Promise<FindingsOve
     return { title, ...momentAt(Math.min(last.invokedAt, ...ends)) };
   });
   return { findings: findings.sort((one, other) => one.plays - other.plays), end: momentAt(last.invokedAt) };
+}
+
+export function findingsTable({ findings, end }: FindingsOverTime): string {
+  const row = (count: number, { seconds, plays }: Moment, text: string): string =>
+    `${[count, seconds, plays].map((one) => String(one).padStart(8)).join("")}  ${escaped(text)}`;
+  const rows = findings.map((one, at) => row(at + 1, one, one.title));
+  return ["findings seconds   plays", ...rows, row(findings.length, end, "the last play")].join("\n");
 }

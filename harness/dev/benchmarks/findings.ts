@@ -11,7 +11,7 @@ import { fileURLToPath } from "node:url";
 import { Command } from "commander";
 import { escaped } from "../../core/escaped.ts";
 import { messageOf } from "../../core/fail.ts";
-import { findingsOverTime, type Moment } from "./findings-over-time.ts";
+import { findingsOverTime, findingsTable } from "./findings-over-time.ts";
 
 const OWN = fileURLToPath(new URL("../../cli/main.js", import.meta.url));
 const REPORTS = resolve("reports/findings");
@@ -33,11 +33,7 @@ async function historyOf(target: string, build: string): Promise<string> {
 }
 
 async function print(history: string, heading: string): Promise<void> {
-  const { findings, end } = await findingsOverTime(history);
-  const row = (count: number, { seconds, plays }: Moment, text: string): string =>
-    `${[count, seconds, plays].map((one) => String(one).padStart(8)).join("")}  ${escaped(text)}`;
-  const rows = [...findings.map((one, at) => row(at + 1, one, one.title)), row(findings.length, end, "the last play")];
-  process.stdout.write(`${escaped(heading)}\nfindings seconds   plays\n${rows.join("\n")}\n\n`);
+  process.stdout.write(`${escaped(heading)}\n${findingsTable(await findingsOverTime(history))}\n\n`);
 }
 
 const missing = [...command.args, ...builds].find((path) => !existsSync(path));

@@ -4,12 +4,13 @@
  * Usage: `node dist/harness/dev/benchmarks/plays.js [history.ndjson]`. Without a history, it runs an example service.
  */
 import assert from "node:assert/strict";
-import { mkdtemp, readFile, rm } from "node:fs/promises";
+import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { runCommand } from "../../cli/run.ts";
 import { readHistory } from "../../history/read-history.ts";
 import { routeGroupsIn } from "../../model/run/route-group.ts";
+import { playsIn } from "./play-count.ts";
 
 /** The benchmark fails above this share, which is a little higher than that of its example. */
 const OVERHEAD_MAX = 0.5;
@@ -25,7 +26,7 @@ async function overheadIn(path: string): Promise<number> {
         .map(({ sent, story = "" }) => JSON.stringify([name, sent, story.replace(/ in the recording of .*/, "")])),
     ),
   ).size;
-  const plays = new Set((await readFile(path, "utf8")).match(/[\w-]*trial-\d+/g)).size;
+  const plays = await playsIn(path);
   const overhead = plays - trials - baselines;
   process.stdout.write(
     `${plays} plays with a request: ${trials} trials, ${baselines} first baselines, and ${overhead} others (${Math.round((100 * overhead) / plays)} %)\n`,

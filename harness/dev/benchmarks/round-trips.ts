@@ -3,11 +3,12 @@
  * counts hardly depend on the machine. Usage: `node dist/harness/dev/benchmarks/round-trips.js`.
  */
 import assert from "node:assert/strict";
-import { mkdtemp, readFile, rm, writeFile } from "node:fs/promises";
+import { mkdtemp, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { runCommand } from "../../cli/run.ts";
 import { generatedServer, SCHEMA, TEST } from "./generated-service.ts";
+import { playsIn } from "./play-count.ts";
 import { countTrips, type Trips } from "./trip-counter.ts";
 
 /** The benchmark fails above these limits, which are about a third higher than the measured counts. */
@@ -25,7 +26,7 @@ try {
   const words = [target, "--quick", "--seed", "1", "--report-dir", reportDir];
   const trips = await countTrips(() => runCommand().parseAsync(words, { from: "user" }));
   assert(!process.exitCode, "the run must pass");
-  const plays = playsIn(await readFile(join(reportDir, "history.ndjson"), "utf8"));
+  const plays = await playsIn(join(reportDir, "history.ndjson"));
   for (const kind of ["queries", "writes"] as const) {
     const perPlay = trips[kind] / plays;
     process.stdout.write(`${kind}: ${perPlay.toFixed(1)} for each of ${plays} plays (limit: ${PER_PLAY_MAX[kind]})\n`);
@@ -33,9 +34,4 @@ try {
   }
 } finally {
   await rm(directory, { recursive: true, force: true });
-}
-
-/** Counts the executed trials by their distinct ids, which appear in the recorded attempts. */
-function playsIn(history: string): number {
-  return new Set(history.match(/[\w-]*trial-\d+/g)).size;
 }

@@ -1,5 +1,6 @@
 /** Takes checkpoints of the stores, compares them, and writes them back while the service runs. */
 
+import { channel } from "node:diagnostics_channel";
 import { settleAll } from "../../../core/settle-all.ts";
 import type { StateChange } from "../../../model/run/state-changes.ts";
 import type { StoreState } from "../../../model/run/store-state.ts";
@@ -39,6 +40,9 @@ interface Restorable extends Restartable {
   readonly jobClock: JobClock;
 }
 
+/** Idemproof's own tests count the readings of the demo on this channel. */
+const readings = channel("idemproof:reading");
+
 export class StoredState {
   /** Whether Idemproof has changed the present rows in a way that the service could not. */
   isEdited = false;
@@ -65,6 +69,7 @@ export class StoredState {
     const { stores, jobClock, aliases, jobs, polls } = this.#target;
     const from = performance.now();
     const atMs = Date.now();
+    if (stores.stores.some((_, at) => !known[at])) readings.publish(null);
     const states = await settleAll(stores.stores.map(async (store, at) => known[at] ?? store.read()));
     const checkpoint = {
       atMs,
