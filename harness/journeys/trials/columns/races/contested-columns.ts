@@ -11,8 +11,12 @@ import type { Pair } from "./pairs.ts";
  */
 export function contestedColumns(request: JourneyRequest, { other, conflicts }: Pair): readonly string[] {
   const columns = conflicts.flatMap(({ kind, sides: [ours, theirs] }) => {
-    if (kind !== "column" || !ours.row || !theirs.row) return [];
+    if (!ours.row || !theirs.row) return [];
     const [{ place }, changed] = [ours.row, changedIn(theirs.row)];
+    // A request that saves its whole row, or a sum over it, may undo the change of any other column.
+    if (kind === "row" && other !== request && ours.row.before && theirs.row.before)
+      return [...changedIn(ours.row), ...changed].map((column) => `${place}.${column} in a shared row`);
+    if (kind !== "column") return [];
     const shared = changedIn(ours.row).filter((column) => changed.includes(column));
     return shared.length > 0 ? shared.map((column) => `${place}.${column}`) : place;
   });

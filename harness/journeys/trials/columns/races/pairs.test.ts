@@ -3,6 +3,7 @@ import { sketchedHandler } from "../../../../dev/testing/handler-sketch.ts";
 import { differencesBetween, type StateChange } from "../../../../model/run/state-changes.ts";
 import type { JourneyRequest } from "../../../record/journey-requests.ts";
 import type { Conflict, ConflictFacts } from "../../experiments/rivals/conflicts.ts";
+import { contestedColumns } from "./contested-columns.ts";
 import { ordersOf } from "./orders.ts";
 import { lackOf, outcomeOf } from "./pair-race.ts";
 import { pairsAmong, resultBeforePlays } from "./pairs.ts";
@@ -50,6 +51,16 @@ test("no number of closer rivals crowds out a pair that only reads each other", 
     ...Array(40).fill("column"),
     ...Array(40).fill("mutual"),
   ]);
+});
+
+test("two requests that change different columns of one row contest both, unless one of them makes the row", () => {
+  const [request, other, before] = [requestOf("own", "update a"), requestOf("other", "update a"), { n: "0", m: "0" }];
+  const contested = (ours: object) => {
+    const sides = [{ row: { place: "a", ...ours } }, { row: { place: "a", before, after: { ...before, m: "1" } } }];
+    return contestedColumns(request, { other, conflicts: [{ kind: "row", sides } as unknown as Conflict] });
+  };
+  expect(contested({ before, after: { ...before, n: "1" } })).toEqual(["a.n in a shared row", "a.m in a shared row"]);
+  expect(contested({ after: before })).toEqual([]);
 });
 
 test("no-conflict holds for other tables and for logs, but not for a view, the condition of an update, or a job", () => {
