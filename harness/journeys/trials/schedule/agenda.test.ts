@@ -85,6 +85,20 @@ test("a sign-up goes last, and a failed cell keeps its place without keeping ano
   expect(next()).toEqual(["held duplicates: A", "errors: A", "held duplicates: sign-up"]);
 });
 
+test("a route's second request goes last only in the column where its first one has failed", () => {
+  const { agenda, next } = agendaOf(["A #2", "B"], { "races with other requests": 99, errors: 500 });
+  const first = agenda.listOf("A");
+  agenda.listOf("A #2").first = first;
+  expect(next()[0]).toBe("races with other requests: A #2");
+  fail(first, "races");
+  expect(next()).toEqual([
+    "races with other requests: B",
+    "errors: A #2",
+    "errors: B",
+    "races with other requests: A #2",
+  ]);
+});
+
 test("a sign-up gets its duplicate after the first turn of a long race", () => {
   const { agenda, next } = agendaOf(["sign-up", "A"], { "held duplicates": 4, "races with other requests": 100 });
   const [signUp, list, races] = [agenda.listOf("sign-up"), agenda.listOf("A"), phase("races with other requests")];

@@ -197,7 +197,7 @@ export class Agenda {
     // If any unfinished phase of this scorecard cell is urgent, treat this phase as urgent too. A cell's phases run in
     // a fixed order, so this phase may be blocking the urgent one.
     if (list.openIn(phase.situation).some((one) => isUrgent(list, one))) return STAGES.openings;
-    if (list.isLast || phase.restarts || list.workOn(phase).isParked) return STAGES.last;
+    if (list.isLastIn(phase.situation) || phase.restarts || list.workOn(phase).isParked) return STAGES.last;
     return phase.searches ? searchStage : STAGES.rest;
   }
 
@@ -213,7 +213,7 @@ export class Agenda {
 
   #roundOf({ phase, route: { run } }: Task): number {
     const list = this.listOf(run.name);
-    const mayWait = list.isLast || !list.isSelected;
+    const mayWait = list.isLastIn(phase.situation) || !list.isSelected;
     return isUrgent(list, phase)
       ? OPENINGS.length * (list.workOn(phase).turns + Number(mayWait)) + OPENINGS.indexOf(phase.situation)
       : 0;

@@ -32,6 +32,8 @@ export async function deriveList({ agenda, routes }: Listing, route: JourneyRout
   const urgency = urgencyOf(request, all);
   list.weight = Math.max(list.weight, 1 + urgency);
   list.isLast = urgency < 0 || isPage(request) || run.writesOnlyRecords;
+  const first = earlierRoutes(route, [...routes.values()]).find((one) => one.request.route === request.route);
+  if (first) list.first = agenda.listOf(first.name);
   if (isQuick && hasJob && list.isSelected && gets(route, {}, isQuick))
     for (const one of [...earlierRoutes(route, [...routes.values()]).filter(mayOwnJob), route]) await learnJob(one.run);
   const owner = isQuick && hasJob ? await jobOwnerOf(route, [...routes.values()]) : undefined;

@@ -67,6 +67,8 @@ export class RouteList {
   weight = 1;
   /** Whether all other routes go first, as for a page view or a sign-up. */
   isLast = false;
+  /** The list of the first request to the same route, if this is a later one. Both share a row of the scorecard. */
+  first: RouteList | undefined;
   /** The route on which `--quick` tests the job that this one starts too. */
   jobOwner: { readonly name: string; readonly list: RouteList } | undefined;
   /** The timestamps that must not be moved. */
@@ -89,6 +91,14 @@ export class RouteList {
     // The phases of a cell run in their order, so an opening needs those before it.
     const open = this.openIn(situation);
     return open.slice(open.indexOf(phase)).some((one) => this.openings.has(one));
+  }
+
+  /**
+   * Whether other routes go first in this column. They do if the route's first request has already failed there.
+   * Duplicates keep their place, because the races and errors wait for them.
+   */
+  isLastIn(situation: SituationId): boolean {
+    return this.isLast || (situation !== "at-once" && Boolean(this.first?.findings.hasFailedIn(situation)));
   }
 
   /** About how long one play of the route takes. */
