@@ -178,7 +178,7 @@ export async function recordTest(
   }
   const [first, last] = [exchanges[0], exchanges.at(-1)];
   const rows = first && last ? changedRows(first.before, last.settled) : [];
-  target.gate.keepsRealTime = rows.some(({ place, after }) => after && target.polls.timedTables.includes(place));
+  target.gate.keepsRealTime = target.polls.mayFindLater(rows.flatMap(({ place, after }) => (after ? place : [])));
   await target.waits.settle(Math.max(END_TIMES * PAUSES_MS.short, PAUSES_MS[pauses]), POLL_MS_MAX);
   await endFileWatch?.();
   for (const queue of seenQueues(exchanges)) target.noise.varying[queue] = "write";

@@ -10,6 +10,7 @@ import { join } from "node:path";
 import { parseJson } from "../../core/json.ts";
 import { orElse } from "../../core/or-else.ts";
 import { workingMembersOf } from "../process/process-group.ts";
+import { listenersOf } from "../sandbox/listeners.ts";
 
 export interface Question {
   /** Brings the polling timers of an idle process forward by this time. Each fires once at most. */
@@ -31,6 +32,8 @@ export interface Idle {
   readonly hasSkipped: boolean;
   /** Whether the service has read the time since the last skip. */
   readonly hasReadTime: boolean;
+  /** The ports of the servers that the process has reached. */
+  readonly peers: readonly number[];
 }
 
 /** `recurring` has the sites whose timers have sent something at most of their turns. */
@@ -45,7 +48,9 @@ export class ClockSockets implements Disposable {
   readonly #folder: string;
   readonly #groups: () => readonly number[];
   readonly #open = new Map<string, { readonly socket: Socket; told?: readonly string[] }>();
-  #checked = { id: "", areAll: false, at: 0 };
+  #checked = { id: "", pids: [] as readonly number[], areAll: false, at: 0 };
+  /** For each port that the service has reached: whether Idemproof or the service itself listens there. */
+  readonly #peers = new Map<number, boolean>();
 
   /** `groups` lists the process groups of the replicas and workers. */
   constructor(folder: string, groups: () => readonly number[]) {
@@ -53,8 +58,9 @@ export class ClockSockets implements Disposable {
     this.#groups = groups;
   }
 
-  /** The sockets of all processes. Empty if one has no hook. */
+  /** The sockets of all processes. Empty if one has no hook, or has reached a foreign server, which may call back. */
   names(): readonly string[] {
+    if ([...this.#peers.values()].includes(false)) return [];
     const names = orElse(() => readdirSync(this.#folder), []).filter((name) => name.endsWith(".clock"));
     const id = `${names} ${this.#groups()}`;
     const { areAll, at } = this.#checked;
@@ -63,6 +69,7 @@ export class ClockSockets implements Disposable {
       const trees = this.#groups().map(workingMembersOf);
       this.#checked = {
         id,
+        pids: trees.flat(),
         areAll: trees.every((pids) => pids.length > 0 && pids.every(isHooked)),
         at: performance.now(),
       };
@@ -78,7 +85,12 @@ export class ClockSockets implements Disposable {
     return new Promise((resolve) => {
       const end = (data: unknown): void => {
         socket.off("data", end).off("close", end);
-        resolve(((Buffer.isBuffer(data) && parseJson(String(data))) || { isBusy: true }) as Answer);
+        // The process may have started a child before its first answer.
+        if (told === undefined) this.#checked.id = "";
+        const answer = (Buffer.isBuffer(data) && parseJson(String(data))) as Answer | undefined;
+        resolve(
+          answer && (answer.isBusy || answer.peers.every((port) => this.#isOwn(port))) ? answer : { isBusy: true },
+        );
       };
       socket.on("data", end).on("close", end);
       socket.write(JSON.stringify({ ...question, ...(told !== this.polls && { polls: this.polls }) }));
@@ -87,6 +99,17 @@ export class ClockSockets implements Disposable {
 
   [Symbol.dispose](): void {
     for (const { socket } of this.#open.values()) socket.destroy();
+  }
+
+  #isOwn(port: number): boolean {
+    if (!this.#peers.has(port)) {
+      const own = listenersOf([process.pid, ...this.#checked.pids]);
+      this.#peers.set(
+        port,
+        own.some((one) => one.port === port),
+      );
+    }
+    return this.#peers.get(port) === true;
   }
 
   #connect(name: string): { readonly socket: Socket; told?: readonly string[] } {

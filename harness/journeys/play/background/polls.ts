@@ -70,6 +70,7 @@ export class Polls {
   firedAt = -Infinity;
   /** When the service last sent a statement that is no known poll. */
   unknownAt = -Infinity;
+  views: readonly string[] = [];
   readonly #polls = new Map<string, Poll>();
   /** The polls that have found work. */
   readonly #fruitful = new Set<Poll>();
@@ -125,6 +126,13 @@ export class Polls {
    */
   get timedTables(): readonly string[] {
     return [...this.#polls].flatMap(([name, { tables }]) => (this.isQuick(name) && comparesValues(name) ? tables : []));
+  }
+
+  /** Whether a row in these tables may become due for a poll. A view, a function, or a script may hide the comparison. */
+  mayFindLater(tables: readonly string[]): boolean {
+    if (tables.length === 0) return false;
+    if ([ANY_TABLE, ...this.views].some((table) => this.reads(table))) return true;
+    return this.timedTables.some((table) => tables.includes(table) || tables.includes(ANY_TABLE));
   }
 
   /** The frequent polling statements that have a comparison such as `due_at < now()`, and have never found a row. */

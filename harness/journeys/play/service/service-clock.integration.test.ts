@@ -1,3 +1,5 @@
+import { spawn } from "node:child_process";
+import { once } from "node:events";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import pg from "pg";
@@ -13,51 +15,88 @@ import { until } from "../../../service/until.ts";
 import { parseTarget } from "../../../target-file/target-file.ts";
 import type { RestorableTarget } from "./restorable-target.ts";
 
-/** Each path writes a row some time after its response. The last two leave the clock off. */
+/** Each path writes a row some time after its response. */
 const LATE_WRITES = {
   timer: "void setTimeout(write, 300).unref()",
   refreshed: "void spent.refresh()",
   promise: "void sleep(300, 0, { ref: false }).then(write)",
   scheduler: "void scheduler.wait(300).then(write)",
   signal: "(globalThis.kept = AbortSignal.timeout(300)).onabort = write",
+  socket: "void (await pool.connect()).connection.stream.setTimeout(300, write)",
+  task: "{ const end = Date.now() + 500; const turn = () => (Date.now() < end ? setImmediate(turn) : write()); turn(); }",
+  threads: `{ const next = (left) => pbkdf2("a", "b", 300, 32, "sha512", () => (left ? next(left - 1) : write())); next(1000); }`,
   thread: `pbkdf2("a", "b", 1e6, 32, "sha512", write)`,
   worker: `new Worker("setTimeout(() => {}, 1000)", { eval: true }).on("exit", write).unref()`,
   reply: "void get(process.env.SLOW, (reply) => write(reply.resume()))",
   list: "dueAt = Date.now() + 1500",
   countdown: "turns = 5",
   stored: `pool.query("insert into jobs values (now() + interval '1.5 s')")`,
+  trigger: `pool.query("insert into orders default values")`,
+  procedure: `pool.query("select enqueue()")`,
   child: `void execFile("sleep", ["1"], write)`,
+  orphan: "void execSync(`(sleep 1; curl -s 127.0.0.1:${process.env.PORT}/timer) >/dev/null 2>&1 &`)",
+};
+/** Each of these leaves the clock off, and so needs a service of its own. */
+const LAST_WRITES = {
+  unrefScheduler: "void scheduler.wait(300, { ref: false }).then(write)",
+  interval: "void (async () => { for await (const _ of every(300, 0, { ref: false })) return write(); })()",
+  atomics: "void Atomics.waitAsync(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 500).value.then(write)",
   notification: `(await pool.connect()).on("notification", write).query("listen mails")`,
+  callback:
+    "(await fetch(process.env.PROVIDER, { headers: { back: `http://127.0.0.1:${process.env.PORT}/timer` } })).text()",
 };
 
-const SERVER = `import { execFile } from "node:child_process";
+const TABLES = `create table mails (id serial); create table jobs (due_at timestamptz); create table orders (id serial);
+create view due as select * from jobs where due_at < now();
+create function claim() returns setof jobs language sql as 'delete from jobs where due_at < now() returning *';
+create function enqueue() returns void language sql as $$ insert into jobs values (now() + interval '1.5 s') $$;
+create function on_order() returns trigger language plpgsql as $$ begin insert into jobs values (now() + interval '1.5 s'); return new; end $$;
+create trigger on_order after insert on orders for each row execute function on_order()`;
+
+const SERVER = `import { execFile, execSync } from "node:child_process";
 import { pbkdf2 } from "node:crypto";
 import { createServer, get } from "node:http";
-import { scheduler, setTimeout as sleep } from "node:timers/promises";
+import { scheduler, setInterval as every, setTimeout as sleep } from "node:timers/promises";
 import { Worker } from "node:worker_threads";
 import pg from ${JSON.stringify(import.meta.resolve("pg"))};
 const pool = new pg.Pool({ connectionString: process.env.DB }).on("error", () => {});
-await pool.query("create table mails (id serial); create table jobs (due_at timestamptz)");
+await pool.query(${JSON.stringify(TABLES)});
+if (process.env.REDIS) {
+  const { createClient } = await import(${JSON.stringify(import.meta.resolve("@redis/client"))});
+  const redis = await createClient({ url: process.env.REDIS }).on("error", () => {}).connect();
+  await redis.subscribe("mails", () => write());
+}
 const write = () => pool.query("insert into mails default values");
 let [dueAt, turns, isUp] = [0, 0, false];
 const spent = setTimeout(() => (isUp ? write() : (isUp = true)), 300).unref();
 setInterval(async () => {
-  const { rowCount } = await pool.query("delete from jobs where due_at < now()");
+  const { rowCount } = await pool.query(process.env.POLL ?? "delete from jobs where due_at < now()");
   if (dueAt > 0 && dueAt < new Date()) [dueAt, turns] = [0, 1];
   if (rowCount > 0 || --turns === 0) write();
 }, 200);
-const paths = { ${Object.entries(LATE_WRITES).map(([path, code]) => `"/${path}": async () => ${code}`)} };
+const paths = { ${Object.entries({ ...LATE_WRITES, ...LAST_WRITES }).map(([path, code]) => `"/${path}": async () => ${code}`)} };
 createServer(async ({ url }, response) => response.end(void (await paths[url]?.()))).listen(process.env.PORT, "127.0.0.1");`;
+
+/** A provider that Idemproof does not run. It answers at once, and calls back later. */
+const PROVIDER = `const server = http.createServer(({ headers }, response) => {
+  setTimeout(() => fetch(headers.back).catch(() => {}), 1000);
+  response.end();
+}).listen(0, "127.0.0.1", () => console.log("http://127.0.0.1:" + server.address().port));`;
 
 const SILENCE_MS = 5_000;
 
-async function withIdleService(command: string, slow: string, work: (target: RestorableTarget) => Promise<void>) {
+async function withIdleService(
+  command: string,
+  given: object,
+  work: (target: RestorableTarget) => Promise<void>,
+  more = {},
+) {
   const scripts = { start: "node server.mjs" };
   const directory = await temporaryFiles({ "server.mjs": SERVER, "package.json": JSON.stringify({ scripts }) });
-  const env = { PORT: "${port}", DB: "${postgres}", SLOW: slow, npm_config_update_notifier: "false" };
+  const env = { PORT: "${port}", DB: "${postgres}", npm_config_update_notifier: "false", ...given };
   const file = { name: "late", start: { command, env, ready: "GET /", replicas: 1 }, journeys: { smoke: { command } } };
   await using started = await StartedService.open(
-    parseTarget(file, directory, (complaints) => new Failure("usage", JSON.stringify(complaints))),
+    parseTarget({ ...file, ...more }, directory, (complaints) => new Failure("usage", JSON.stringify(complaints))),
     { directory: join(directory, "out"), signal: new AbortController().signal, progress: { step() {}, scenario() {} } },
   );
   await started.observe(async (_, target) => {
@@ -66,11 +105,16 @@ async function withIdleService(command: string, slow: string, work: (target: Res
   });
 }
 
-test("a wait ends early below `npm start`, but never before a late write", async () => {
-  await using slow = await serving((_, respond) => sleep(1_000).then(() => respond({ connection: "close" })));
-  await withIdleService("npm start", slow.url.href, async ({ gate, waits, service: { running } }) => {
+async function expectRealWait({ gate, waits }: RestorableTarget): Promise<void> {
+  await waits.pass(3_000);
+  expect(gate.proof.ms).toBe(0);
+}
+
+/** Expects that the wait before each request ends early, and that the wait after it lasts until the write. */
+function expectAwaited(command: string, env: object, paths: readonly string[]): Promise<void> {
+  return withIdleService(command, env, async ({ gate, waits, service: { running } }) => {
     const results: Record<string, string> = {};
-    for (const path of Object.keys(LATE_WRITES)) {
+    for (const path of paths) {
       gate.reset();
       await waits.settle(SILENCE_MS);
       const isProven = gate.proof.ms >= SILENCE_MS;
@@ -79,28 +123,55 @@ test("a wait ends early below `npm start`, but never before a late write", async
       const hasWritten = () => gate.observed.some(({ commits }) => commits?.includes("mails"));
       await until(() => hasWritten() || waits.isSettled(SILENCE_MS), 30_000);
       results[path] = !hasWritten() ? "missed" : isProven ? "awaited" : "the clock was off";
-      await notified;
+      await Promise.all([notified, until(hasWritten, SILENCE_MS)]);
     }
-    expect(results).toEqual(Object.fromEntries(Object.keys(LATE_WRITES).map((path) => [path, "awaited"])));
+    expect(results).toEqual(Object.fromEntries(paths.map((path) => [path, "awaited"])));
   });
-}, 120_000);
+}
+
+test("a wait ends early below `npm start`, but never before a late write", async () => {
+  await using slow = await serving((_, respond) => sleep(1_000).then(() => respond({ connection: "close" })));
+  await expectAwaited("npm start", { SLOW: slow.url.href }, Object.keys(LATE_WRITES));
+}, 180_000);
+
+test.each(["delete from due", "select * from claim()"])("a row may become due for the poll `%s`", (POLL) =>
+  expectAwaited("exec node server.mjs", { POLL }, ["stored"]),
+);
+
+test.each(Object.keys(LAST_WRITES))("the waits stay real after the path /%s", async (path) => {
+  using provider = spawn(process.execPath, ["-e", PROVIDER]);
+  const [url] = await once(provider.stdout, "data");
+  await expectAwaited("exec node server.mjs", { PROVIDER: String(url).trim() }, [path]);
+});
+
+test("a mock of the user keeps the waits real, because it may call back", async () => {
+  await using mock = await serving((_, respond) => respond({}));
+  const dependencies = { bank: { forward: mock.url.origin } };
+  await withIdleService("exec node server.mjs", { BANK: "${dependency.bank}" }, expectRealWait, { dependencies });
+});
+
+test("a subscription to Redis keeps the waits real", { tags: "redis" }, () =>
+  withIdleService("exec node server.mjs", { REDIS: "${redis}" }, expectRealWait),
+);
 
 test("a process without the hook keeps the waits real", async () => {
-  await withIdleService("sleep 999 & node server.mjs", "", async ({ gate, waits }) => {
-    await waits.pass(500);
-    expect(gate.proof.ms).toBe(0);
-  });
+  await withIdleService("sleep 999 & node server.mjs", {}, expectRealWait);
+});
+
+test("a child without the hook keeps the waits real, even if its parent starts it before the first answer", async () => {
+  const parent = `Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 3000); child_process.spawn("sleep", ["999"])`;
+  await withIdleService(`node -e '${parent}' & node server.mjs`, {}, expectRealWait);
 });
 
 /** The job is due 200 ms after its request, and the poll comes after 500 ms. An early poll would find nothing. */
 const DELAYED = `import { createServer } from "node:http";
 import pg from ${JSON.stringify(import.meta.resolve("pg"))};
 const pool = new pg.Pool({ connectionString: process.env.DB }).on("error", () => {});
-await pool.query("create table payments (key text primary key, status text, due_at timestamptz)");
-const poll = setInterval(() => pool.query("update payments set status = 'paid' where status = 'open' and due_at < now()"), 500);
+await pool.query("create table if not exists payments (key text primary key, status text, due_at timestamptz)");
+const poll = setInterval(() => pool.query("update payments set status = 'paid' where status = 'open' and due_at < now()").catch(() => {}), 500);
 createServer(async ({ method, headers }, response) => {
   const add = "insert into payments values ($1, 'open', now() + interval '200 ms') on conflict do nothing";
-  if (method === "POST") await pool.query(add, [headers["idempotency-key"]]).then(() => poll.refresh());
+  if (method === "POST") await pool.query(add, [headers["idempotency-key"]]).then(() => poll.refresh(), () => (response.statusCode = 503));
   response.end("{}");
 }).listen(process.env.PORT, "127.0.0.1");`;
 

@@ -51,8 +51,10 @@ export class ServiceClock implements Disposable {
 
   constructor(target: Clocked) {
     this.#target = target;
-    const { lineHook, groups, storeProxies, broker, otherServers = [] } = target.service.running;
-    const isSeen = storeProxies.length > 0 && !broker && otherServers.length === 0;
+    const { lineHook, groups, storeProxies, broker, dependencies, otherServers = [] } = target.service.running;
+    // A mock of the user may call back at any time.
+    const isForwarded = dependencies?.mocks.some(({ file }) => file.forward !== undefined);
+    const isSeen = storeProxies.length > 0 && !broker && !isForwarded && otherServers.length === 0;
     if (lineHook && groups && isSeen) this.#sockets = new ClockSockets(lineHook.timers.folder, groups);
   }
 

@@ -89,8 +89,10 @@ export class Waits {
   /** Whether the play has written a table that a poll compares with the time. */
   get hasTimedRow(): boolean {
     const { gate, polls } = this.#target;
-    const written = gate.observed.flatMap(({ commits = [] }) => commits);
-    return written.length > 0 && polls.timedTables.some((table) => written.includes(table));
+    const written = gate.observed.flatMap(({ at, commits = [], unnamed = [] }) =>
+      at.kind === "read" ? commits : [...commits, ...unnamed],
+    );
+    return polls.mayFindLater(written);
   }
 
   #until(isOver: () => boolean, withinMs: number, leftMs: () => number): Promise<boolean> {

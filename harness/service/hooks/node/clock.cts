@@ -2,12 +2,13 @@
  * Tells Idemproof for how long this process has nothing to do, and brings its polling timers forward.
  * `../clock-sockets.ts` describes the protocol.
  */
+const { Socket }: typeof import("node:net") = require("node:net");
 const { setTimeout: setUnseen }: typeof import("node:timers") = require("node:timers");
 const { isMainThread }: typeof import("node:worker_threads") = require("node:worker_threads");
 const { listen }: import("./job-list.cts").Exports = require("./job-list.cjs");
 const { callSites }: import("./origins.cts").Exports = require("./origins.cjs");
 const { after, safely }: import("./patch.cts").Exports = require("./patch.cjs");
-const { hasRunningThread, hasWork, watchWork }: import("./pending-work.cts").Exports = require("./pending-work.cjs");
+const work: import("./pending-work.cts").Exports = require("./pending-work.cjs");
 const { watchTimeReads }: import("./time-reads.cts").Exports = require("./time-reads.cjs");
 
 type Question = import("../clock-sockets.ts", { with: { "resolution-mode": "import" }}).Question;
@@ -50,7 +51,7 @@ let timeReads: ReturnType<typeof watchTimeReads> | undefined;
 function startClock(): void {
   if (!isMainThread) return;
   timeReads = watchTimeReads();
-  watchWork(() => {
+  work.watchWork(() => {
     if (turn) turn.sent += 1;
     turn = undefined;
   });
@@ -59,6 +60,10 @@ function startClock(): void {
     "refresh",
     (_, timer) => known.has(timer as Timer) && pending.add(timer as Timer),
   );
+  after(Socket.prototype, "setTimeout", ([, callback], _, socket) => {
+    const key = callback && Object.getOwnPropertySymbols(socket).find(({ description }) => description === "timeout");
+    if (key) track(Reflect.get(socket, key as symbol));
+  });
   const deadlines = new WeakMap<object, NodeJS.Timeout>();
   after(AbortSignal, "timeout", ([ms], signal) => {
     const twin = setUnseen(() => undefined, Number(ms)).unref();
@@ -94,13 +99,17 @@ function trackSleep(sleep: Promise<unknown>): void {
 }
 
 function siteOf(ms: number): string | undefined {
-  const lines = callSites(FRAMES).flatMap((one) => {
+  const lines: string[] = [];
+  let isFirst = true;
+  for (const one of callSites(FRAMES)) {
     const file = one.getFileName();
-    return file && !one.isAsync() && !file.startsWith(__dirname) ? `${file}:${one.getLineNumber()}` : [];
-  });
-  if (OF_CONNECTIONS.test(lines[0] ?? "")) return undefined;
-  // Name the caller too, because several loops may share a `sleep` helper.
-  return `${lines.filter((line) => !line.startsWith("node:")).slice(0, 2)} ${ms}`;
+    if (!file || file.startsWith(__dirname) || one.isAsync()) continue;
+    if (isFirst && OF_CONNECTIONS.test(file)) return undefined;
+    isFirst = false;
+    // Name the caller too, because several loops may share a `sleep` helper.
+    if (!file.startsWith("node:") && lines.push(`${file}:${one.getLineNumber()}`) === 2) break;
+  }
+  return `${lines} ${ms}`;
 }
 
 function noteTurn(site: string): void {
@@ -116,10 +125,11 @@ function answer(question: Question, reply: (text: string) => void): void {
   if (question.polls) polls = new Set(question.polls);
   const recurring = [...turns].flatMap(([site, { all, sent }]) => (sent > 1 && 2 * sent > all ? site : []));
   // Look at the threads first. The result of one that has just ended then arrives within two turns of the event loop.
-  const wasComputing = hasRunningThread();
+  const wasComputing = work.hasRunningThread();
   const look = (): Answer => {
     const timers = setTimers();
-    const isBusy = wasComputing || hasWork(sleeps + timers.filter((one) => one.hasRef()).length) || hasRunningThread();
+    const knownTimers = sleeps + timers.filter((one) => one.hasRef()).length;
+    const isBusy = work.hasWork(knownTimers) || wasComputing || work.hasRunningThread();
     return isBusy ? { isBusy } : whileIdle(timers, question);
   };
   const send = () => reply(JSON.stringify({ ...(safely(look) ?? { isBusy: true }), ...(isLearning && { recurring }) }));
@@ -145,7 +155,7 @@ function whileIdle(timers: readonly Timer[], { skipMs = 0 }: Question): Answer {
   const hasReadTime = timeReads?.(hasSkipped) ?? true;
   if (hasSkipped) for (const { timer, own, leftMs } of ofPolls) move(timer, own, Math.max(1, leftMs - skipMs));
   const periodMs = least(ofPolls.map(({ timer }) => timer._idleTimeout));
-  return { isBusy: false, timerMs, pollMs, periodMs, hasSkipped, hasReadTime };
+  return { isBusy: false, timerMs, pollMs, periodMs, hasSkipped, hasReadTime, peers: [...work.peers] };
 }
 
 /** Lets Node.js fire the timer after `ms`, in its own context. Later turns keep their interval. */

@@ -1,7 +1,8 @@
 /** Tells whether this process works or awaits something, apart from its timers. When in doubt, it says yes. */
-const { ChildProcess }: typeof import("node:child_process") = require("node:child_process");
+const children: typeof import("node:child_process") = require("node:child_process");
 const fs: typeof import("node:fs") = require("node:fs");
 const { Socket }: typeof import("node:net") = require("node:net");
+const promised: typeof import("node:timers/promises") = require("node:timers/promises");
 const { after, safely }: import("./patch.cts").Exports = require("./patch.cjs");
 
 /** These resources only wait for input. Any other one is a task, such as a file read. */
@@ -13,10 +14,12 @@ const nanosNow = process.hrtime.bigint;
 
 /** The connections that this process has opened, each with the bytes that it had read when it last sent something. */
 const connections = new Map<import("node:net").Socket, number>();
+/** The ports of all servers that this process has reached. 0 stands for a Unix socket. */
+const peers = new Set<number>();
 /** The open `stat` file of each thread. */
 const threads = new Map<string, number>();
 const buffer = Buffer.alloc(64);
-/** The worker threads and child processes. Their timers are not known here. */
+/** Counts what has timers that are not known here, such as worker threads and child processes. */
 let helpers = 0;
 let childrenEndAt = 0n;
 let wasAsked = false;
@@ -26,7 +29,8 @@ function watchWork(onSend: () => void): void {
     after(Socket.prototype, method, (_given, _result, self) => {
       if (self["server"] || self["_isStdio"]) return;
       const socket = self as unknown as import("node:net").Socket;
-      if (!connections.has(socket)) socket.once("close", () => connections.delete(socket));
+      if (!connections.has(socket))
+        socket.once("connect", () => peers.add(socket.remotePort ?? 0)).once("close", () => connections.delete(socket));
       connections.set(socket, socket.bytesRead);
       onSend();
     });
@@ -34,20 +38,35 @@ function watchWork(onSend: () => void): void {
     helpers += 1;
     worker.once("exit", () => (helpers -= 1));
   });
-  after(ChildProcess.prototype, "spawn", (_given, _result, child) => {
-    // Idemproof itself checks the processes from before its first question, such as the child of `npm start`.
+  after(children.ChildProcess.prototype, "spawn", (_given, _result, child) => {
+    // Idemproof itself checks the processes from before the first answer, such as the child of `npm start`.
     if (!wasAsked) return;
     helpers += 1;
     (child as unknown as NodeJS.EventEmitter).once("close", () => {
       helpers -= 1;
-      childrenEndAt = nanosNow() + AFTER_CHILD_NANOS;
+      noteEndOfChild();
     });
   });
+  for (const method of ["execSync", "execFileSync", "spawnSync"]) after(children, method, noteEndOfChild);
+  // Node.js does not list a wait that lets the process end.
+  const noteWait = (given: unknown[]): void => {
+    if ((given.at(-1) as { ref?: boolean } | undefined)?.ref === false) helpers += 1;
+  };
+  after(promised, "setInterval", noteWait);
+  after(Object.getPrototypeOf(promised.scheduler), "wait", noteWait);
+  after(Atomics, "waitAsync", () => (helpers += 1));
+}
+
+function noteEndOfChild(): void {
+  if (wasAsked) childrenEndAt = nanosNow() + AFTER_CHILD_NANOS;
 }
 
 /** `knownTimers` counts the known timers that keep the process alive. */
 function hasWork(knownTimers: number): boolean {
-  wasAsked = true;
+  if (!wasAsked) {
+    wasAsked = true;
+    return true;
+  }
   // A message may be on its way in the channel to a parent process.
   if (helpers > 0 || nanosNow() < childrenEndAt || process.connected) return true;
   for (const [socket, bytes] of connections) if (!socket.destroyed && socket.bytesRead === bytes) return true;
@@ -66,6 +85,6 @@ function hasRunningThread(): boolean {
   return safely(() => fs.readdirSync("/proc/self/task").some((id) => id !== `${process.pid}` && isRunning(id))) ?? true;
 }
 
-const exported = { watchWork, hasWork, hasRunningThread };
+const exported = { peers, watchWork, hasWork, hasRunningThread };
 export type Exports = typeof exported;
 module.exports = exported;
