@@ -2,7 +2,6 @@
 import { mkdir, mkdtemp, open, rename, rm } from "node:fs/promises";
 import { homedir } from "node:os";
 import { dirname, isAbsolute, join } from "node:path";
-import type { Reaper } from "../process/reaper.ts";
 
 /** The path of a cached file. `name` identifies its subject and version. */
 export function placeInCache(env: Readonly<Record<string, string>>, name: string, file: string): string {
@@ -17,7 +16,7 @@ export function placeInCache(env: Readonly<Record<string, string>>, name: string
  * to `place`, so that other runs never see a partial file. The reaper removes the directory if the run is interrupted.
  */
 export async function cache(
-  reaper: Reaper,
+  reaper: { removeAtEnd(directory: string): Promise<void> },
   place: string,
   make: (directory: string) => Promise<string>,
 ): Promise<string> {

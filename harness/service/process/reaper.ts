@@ -12,7 +12,7 @@ import { Failure } from "../../core/fail.ts";
 import { orElse } from "../../core/or-else.ts";
 import { warn } from "../../core/warning.ts";
 import { listenForTokens } from "../../model/target/tokens.ts";
-import { removeAtEnd } from "../sandbox/new-databases.ts";
+import { moveAtEnd } from "../sandbox/new-databases.ts";
 import type { Block } from "../sandbox/policy.ts";
 import { type CleanupCommand, cleanUp } from "./cleanup-command.ts";
 import { endLeftovers } from "./leftover-processes.ts";
@@ -161,7 +161,7 @@ export class Reaper implements AsyncDisposable {
       return;
     }
     if ("databases" in message) {
-      removeAtEnd(message.databases);
+      moveAtEnd(message.databases);
       return;
     }
     if ("left" in message) {

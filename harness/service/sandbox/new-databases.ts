@@ -1,10 +1,13 @@
 /**
- * Finds the database files that a service has created outside the run's folders, such as `~/.shop/shop.db`. They hold
- * only the test's rows, and the next run would protect them as the user's data. So the run removes them.
+ * Finds the database files that a service has created outside the run's folders, such as `~/.shop/shop.db`. The next
+ * run would protect them as the user's data, so the run moves them away. It deletes none, because the user's own server
+ * may have written to them too.
  */
-import { lstatSync, rmSync } from "node:fs";
+import { lstatSync, mkdirSync, renameSync, statSync } from "node:fs";
+import { dirname } from "node:path";
 import { atEnd } from "../../core/at-end.ts";
 import { orElse } from "../../core/or-else.ts";
+import { placeInCache } from "../machine/cache.ts";
 import { isDatabaseFile } from "./database-file.ts";
 import { sayOnce } from "./say-once.ts";
 import type { Notification } from "./seccomp.ts";
@@ -48,20 +51,32 @@ export interface FoundDatabases {
 /** One environment may create a database, and another one may move the older data into it. */
 let mustKeepAll = false;
 
-/** Names the new databases, and removes them at the exit. Until then, other environments of the run may use them. */
-export function removeAtEnd({ paths, mayHoldOldData }: FoundDatabases): void {
+/** Names the new databases, and moves them at the exit. Until then, other environments of the run may use them. */
+export function moveAtEnd({ paths, mayHoldOldData }: FoundDatabases): void {
   mustKeepAll ||= mayHoldOldData;
-  const fate = mustKeepAll ? "It stays, because the service has also removed an older file" : "It is removed now";
   for (const path of paths) {
+    const [bornMs, place] = [birthOf(path), newPlaceOf(path)];
+    const fate = mustKeepAll ? "It stays, because the service has also removed an older file" : `It moves to ${place}`;
     sayOnce(
       `the service created the database ${path} outside the run's folders. ${fate}. To test it, let the service take its path from a variable, and set that in start.env to a name such as "\${scratch}/test.db"`,
     );
-    const bornMs = birthOf(path);
     atEnd(() => {
       if (mustKeepAll || birthOf(path) !== bornMs) return;
-      for (const suffix of ["", "-wal", "-shm", "-journal", ".wal"]) if (isNew(path + suffix)) rmSync(path + suffix);
+      for (const suffix of ["", "-wal", "-shm", "-journal", ".wal"])
+        if (isNew(path + suffix)) renameSync(path + suffix, place + suffix);
     });
   }
+}
+
+/** A copy would miss the later writes of a process that has the file open. So the file stays on its file system. */
+function newPlaceOf(path: string): string {
+  const beside = `${path}.idemproof-${Math.round(performance.timeOrigin)}-${process.pid}`;
+  const { HOME = "", XDG_CACHE_HOME = "" } = process.env;
+  const cached = placeInCache({ HOME, XDG_CACHE_HOME }, "new-databases", beside);
+  return orElse(() => {
+    mkdirSync(dirname(cached), { recursive: true, mode: 0o700 });
+    return statSync(dirname(cached)).dev === statSync(path).dev ? cached : beside;
+  }, beside);
 }
 
 function isNew(path: string): boolean {

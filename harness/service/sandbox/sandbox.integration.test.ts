@@ -103,7 +103,7 @@ test("a run goes on if the service hides a block, and its report names the block
 });
 
 test.for([
-  ["removes it", "true", [".kept", "notes.txt"]],
+  ["moves it away", "true", [".kept", "notes.txt"]],
   ["keeps it if an older file was removed", "rm .kept/old.json", [".kept", "new.db", "new.db-wal", "notes.txt"]],
 ] as const)("a run names a new database outside its folders, and %s", { tags: "linux" }, async ([, more, left]) => {
   const [directory, home] = [await temporaryFiles({}), await temporaryFiles({ ".kept/old.json": "{}" })];
@@ -112,7 +112,7 @@ test.for([
   await writeTargetFolder(directory, { start: { migrate, sandbox, storeProxy: false, toxiproxy: false } });
   const { stderr } = await idemproof(["run", "target.yaml", "--only", "retry-after-answer"], { directory });
   expect(stderr).toContain(`created the database ${home}/new.db outside`);
-  expect((await readdir(home)).sort()).toEqual(left);
+  expect((await readdir(home)).filter((name) => !name.includes(".idemproof-")).sort()).toEqual(left);
   expect(await readdir(join(home, ".kept"))).toContain("allowed.db");
 });
 
