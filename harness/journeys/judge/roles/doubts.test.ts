@@ -117,3 +117,12 @@ test("an installer that refuses every retry is a question, also if it has writte
   );
   expect(levelIn(judged, played("A500 A500", [row("hits")], FAULT))).toBe("question");
 });
+
+test("a name such as `api_usage` does not fail a table that even a refused request writes", () => {
+  const [once, twice] = [
+    [order(), row("api_usage")],
+    [order(), row("api_usage"), row("api_usage")],
+  ];
+  const judged = group({ A201: once, "A201 A201": twice }, { ...KEYED, ofEachRequest: ["api_usage"] });
+  expect(levelIn(judged, played("A201 A201", twice, { kind: "repeat" }))).toBe("question");
+});

@@ -119,9 +119,7 @@ function isRecordBesideEffect(group: RouteGroup, difference: StateDifference): b
   const isOfPage = isKeyless && isPage && !changes.some((one) => one.kind === "call" || changesState(one));
   const isCount = isCountOfRequests(difference) || (change.expires && isOfEachTry(group, change.place));
   const isTemporary = (isOfPage || change.expires) && (!isOtherAmount(difference) || isCount);
-  const isOfEachRequest =
-    [change.place, siteOfDifference(difference)].some((site) => ofEachRequest.includes(site)) &&
-    senseOfTable(change.place) !== "effect";
+  const isOfEachRequest = [change.place, siteOfDifference(difference)].some((site) => ofEachRequest.includes(site));
   if (!(isTemporary || isOfEachRequest || isNamedAsRecord(change.place))) return false;
   const columns = column === undefined ? namedAmountsIn(change, varying) : [column];
   // A quantity column suggests a real effect.
