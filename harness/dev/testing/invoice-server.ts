@@ -4,7 +4,8 @@ import { json } from "node:stream/consumers";
 import pg from "pg";
 
 type Sql = (text: string, ...values: unknown[]) => Promise<Record<string, number> | undefined>;
-type Route = (sql: Sql, input: { id: string; user: string; amount: number; code: string }) => Promise<unknown>;
+type Body = { amount: number; code: string; bill_id: string };
+type Route = (sql: Sql, input: Body & { id: string; user: string }) => Promise<unknown>;
 
 const has = (defect: string): boolean => (process.env["DEFECTS"] ?? "").split(",").includes(defect);
 const [OPEN, PAID, VOID] = has("harmless") ? [7, 3, 9] : [1, 2, 4];
@@ -22,6 +23,7 @@ await pool.query(`select pg_advisory_xact_lock(1);
   create table if not exists items (id int primary key, price int);
   create table if not exists bills (id int primary key, total int);
   create table if not exists payments (id serial primary key, bill int references bills, amount int);
+  create table if not exists members (id int primary key, until timestamptz);
   create table if not exists leases (id serial primary key, total int, status text, next_due timestamptz);
   create table if not exists rents (id serial primary key, lease int references leases, amount int);
   create table if not exists vouchers (code text primary key, worth int);
@@ -29,7 +31,8 @@ await pool.query(`select pg_advisory_xact_lock(1);
   create table if not exists discounts (id serial primary key, code text, customer text, amount int);
   insert into loans values (1, ${PRICE}, ${has("long") ? 100 : 800}) on conflict do nothing;
   insert into items values (1, 700) on conflict do nothing;
-  insert into bills values (1, 900) on conflict do nothing;
+  insert into bills values (1, 900), (41, 1800), (42, 2500) on conflict do nothing;
+  insert into members values (7, now() + interval '3 days') on conflict do nothing;
   insert into vouchers values ('SPRING', 500) on conflict do nothing`);
 
 const ROUTES: Readonly<Record<string, Route>> = {
@@ -70,11 +73,10 @@ const ROUTES: Readonly<Record<string, Route>> = {
     ),
   "/items/:id/buy": (sql, { id, amount }) =>
     sql("insert into moves (amount) select price * $2 from items where id = $1 returning id", id, amount),
-  async "/bills/:id/settle"(sql, { id }) {
-    const bill = await sql("select total from bills where id = $1 for update", id);
-    if (!bill || (!has("overpaid") && (await sql("select 1 from payments where bill = $1", id)))) return undefined;
-    return sql("insert into payments (bill, amount) values ($1, $2) returning id", id, bill["total"]);
-  },
+  "/bills/:id/settle": (sql, { id }) => settle(sql, id),
+  "/payments": (sql, { bill_id }) => settle(sql, bill_id),
+  "/bills/:id/renew": async (sql, { id }) =>
+    (await settle(sql, id)) && sql("update members set until = until + interval '30 days' returning id"),
   "/leases": (sql) =>
     sql("insert into leases (total, status, next_due) values (300, 'open', now() + interval '30 days') returning id"),
   async "/leases/:id/rent"(sql, { id }) {
@@ -110,6 +112,12 @@ const ROUTES: Readonly<Record<string, Route>> = {
   },
 };
 
+async function settle(sql: Sql, id: string) {
+  const bill = await sql("select total from bills where id = $1 for update", id);
+  if (!bill || (!has("overpaid") && (await sql("select 1 from payments where bill = $1", id)))) return undefined;
+  return sql("insert into payments (bill, amount) values ($1, $2) returning id", id, bill["total"]);
+}
+
 async function balanceOf(sql: Sql, invoice: string): Promise<number> {
   return Number((await sql("select sum(amount) from moves where invoice = $1", invoice))?.["sum"]);
 }
@@ -117,7 +125,7 @@ async function balanceOf(sql: Sql, invoice: string): Promise<number> {
 async function handle(request: IncomingMessage): Promise<unknown> {
   const { url = "", method, headers } = request;
   if (method === "GET") return {};
-  const body = (await json(request)) as { amount: number; code: string };
+  const body = (await json(request)) as Body;
   const input = { ...body, id: /\d+/.exec(url)?.[0] ?? "", user: headers.authorization ?? "" };
   const key = `${url} ${headers["idempotency-key"]}`;
   const client = await pool.connect();

@@ -7,7 +7,7 @@ import type { Explored } from "./explore.ts";
 import type { Explorer, Transition } from "./explorer.ts";
 import { isNatural } from "./explorer.ts";
 import { fixedNumbersOf, type SecondBooking } from "./second-bookings.ts";
-import { stepOf, TO_LIMIT } from "./steps.ts";
+import { TO_LIMIT } from "./steps.ts";
 
 export async function servesManyUses(explored: Explored, found: SecondBooking): Promise<boolean> {
   const { transition, earlier, answer, mayBePrice } = found;
@@ -18,11 +18,17 @@ export async function servesManyUses(explored: Explored, found: SecondBooking): 
   return answer !== undefined && (await endsAtNumberOfObject(explored, transition));
 }
 
-/** Whether the request has moved a deadline on, or stored another date than the first, as for a further month. */
+/**
+ * Whether the request has moved a deadline of its object on, or stored another date than the first, as for a further
+ * month. A deadline in another row does not count, because a bill that is paid twice also extends a membership twice.
+ */
 function isForNewPeriod(transition: Transition, earlier: Transition): boolean {
-  const datesOf = ({ changes }: Transition) =>
-    changes.flatMap(({ cells }) => Object.values(cells).filter((one) => /^<in |^20\d\d-/.test(one ?? "")));
-  const extendsPeriod = transition.changes.some(({ times = {}, was = {} }) =>
+  const { object, part } = transition.step.action;
+  const ownOf = ({ changes }: Transition) =>
+    changes.filter(({ kind, place }) => kind !== "update" || place === object?.place || place === part?.place);
+  const datesOf = (one: Transition) =>
+    ownOf(one).flatMap(({ cells }) => Object.values(cells).filter((cell) => /^<in |^20\d\d-/.test(cell ?? "")));
+  const extendsPeriod = ownOf(transition).some(({ times = {}, was = {} }) =>
     Object.keys(times).some((column) => was[column]),
   );
   return extendsPeriod || datesOf(transition).some((date) => !datesOf(earlier).includes(date));
@@ -40,7 +46,7 @@ function hasKnownLimit({ explorer, search }: Explored, { step: { action } }: Tra
   return hasEnd || (explorer.resources.get(action)?.sure ?? []).some(({ place }) => place === action.object?.place);
 }
 
-/** Whether twice the quantity books twice the amount, or another customer can book an item of the seed data too. */
+/** Whether twice the quantity books twice the amount. */
 async function isPrice(explorer: Explorer, { step: { action }, moves }: Transition, earlier: Transition) {
   const { sender } = explorer;
   const ids = [action.object, action.part].flatMap((one) => one?.naming.map(({ use }) => use) ?? []);
@@ -51,9 +57,7 @@ async function isPrice(explorer: Explorer, { step: { action }, moves }: Transiti
     if (twice.some((one) => moves.some(({ site, amount }) => amount && one.site === site && one.amount === 2 * amount)))
       return true;
   }
-  // A path may name a bill, and a service that lets one customer pay it twice lets others pay it too.
-  if (action.object?.creator !== undefined || ids.some(({ slot }) => slot.kind === "path")) return false;
-  return (await explorer.take(earlier.to, stepOf(action, "other")))?.outcome === "books";
+  return false;
 }
 
 /**

@@ -98,13 +98,16 @@ test("experiments, and no ratio, tell instalments and prices from a second booki
 
 test("neither a new period nor another payer excuses a sum beyond the total", { timeout: 400_000 }, async () => {
   const { run } = await project(`await post("/baskets", {}, "bob"); await post("/bills/1/settle");
+await post("/payments", { bill_id: 41 }); await post("/bills/42/renew");
 await post("/leases/" + (await post("/leases")).id + "/rent");`);
-  const flags = [...STATES, "--route", "/settle", "--route", "/rent"];
+  const flags = [...STATES, "--route", "/settle", "--route", "/renew", "--route", "/rent", "--route", "/payments"];
   const correct = await run("", flags);
   expect(correct.code, correct.output).toBe(0);
   const overpaid = await run("overpaid", flags);
   expect(overpaid.code, overpaid.output).toBe(3);
   expect(overpaid.output).toContain("routes.POST /bills/:id/settle: once per :id");
+  expect.soft(overpaid.output).toContain("routes.POST /payments: once per bill_id");
+  expect.soft(overpaid.output).toContain("routes.POST /bills/:id/renew: once per :id");
   expect(overpaid.output).toContain("routes.POST /leases/:id/rent: once up to leases.total");
 });
 
