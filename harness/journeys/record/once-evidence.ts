@@ -30,7 +30,7 @@ export interface OnceEvidence {
   readonly repeatLogs?: RepeatLogs;
   /** The headers that an experiment has shown to be credentials, in lower case. */
   readonly callerHeaders?: readonly string[];
-  /** Only its path makes the request an event. That holds only if the service recognises a repeat. */
+  /** Only its path, or only its signature, makes the request an event. That holds only if the service recognises a repeat. */
   readonly isOnlyAtHook?: boolean;
   /** The measured key may also be the id of an object. */
   readonly mayNameObject?: boolean;
@@ -87,8 +87,9 @@ function guessedEvidence({ request, outcome, before }: Exchange, route: string):
     fields.some(([name]) => /id$|reference/.test(name));
   const inHeader = header(KEY);
   const inField = fields.find(([name, value]) => KEY.test(name) && value)?.[1];
-  const isShown = isSigned || event !== undefined;
-  const isEvent = isShown || isAtHook;
+  // A client may sign its requests too.
+  const isShown = event !== undefined || (isSigned && (hasType || EVENT_ROUTE.test(route)));
+  const isEvent = isShown || isSigned || isAtHook;
   const onceBy = inHeader ? "header" : isEvent ? "event" : inField ? "field" : undefined;
-  return { onceBy, key: inHeader ?? event ?? inField, isSigned, isOnlyAtHook: isAtHook && !isShown };
+  return { onceBy, key: inHeader ?? event ?? inField, isSigned, isOnlyAtHook: isEvent && !isShown };
 }

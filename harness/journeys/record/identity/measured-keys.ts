@@ -34,7 +34,7 @@ interface MeasuredKey extends RequestPart {
 
 /** The keys of each route. Later recordings and further environments reuse them, so that all of them agree. */
 const keysOf = onceFor((_: JourneyFile) => new Map<string, readonly MeasuredKey[]>());
-/** The routes that only their path makes events, and whose repeat does work again. The run asks about them. */
+/** The routes that only their path or signature makes events, and whose repeat does work again. The run asks about them. */
 const openHooksOf = onceFor((_: JourneyFile) => new Set<string>());
 
 /** Returns the requests, each with its signer and its measured key. The stores are then in an undefined state. */
@@ -86,7 +86,7 @@ async function runsAgain(setting: ProbeSetting, request: JourneyRequest): Promis
 /** One request may hide its key by a defect, or lack an optional one. So each gets a try, first those that differ. */
 async function keysAmong(setting: ProbeSetting, same: readonly JourneyRequest[], all: readonly JourneyRequest[]) {
   const idsOf = onceFor((one: JourneyRequest) => [...clientIdsOf(one), ...uniqueValuesOf(one, all)]);
-  const withIds = same.filter((one) => idsOf(one).length > 0);
+  const withIds = same.filter((one) => !isSealed(one) && idsOf(one).length > 0);
   const kinds = grouped(withIds, (one) => `${idsOf(one).map(({ name }) => name)} ${one.shape}`);
   const ordered = new Set([...[...kinds.values()].map(([first]) => first), ...withIds]);
   const found: MeasuredKey[] = [];
@@ -112,7 +112,7 @@ function keyIn({ request, route }: JourneyRequest, keys: readonly MeasuredKey[])
 function mayHaveKey(one: JourneyRequest): boolean {
   const isLeftOut = one.answer === "untested" || one.answer === "allowed";
   const hasWorked = one.changes.length > 0 && one.response.status < 400 && one.request.method !== "GET";
-  return one.key === undefined && hasWorked && !isLeftOut && !isSealed(one);
+  return one.key === undefined && hasWorked && !isLeftOut && (!isSealed(one) || isOnlyNamedAsEvent(one));
 }
 
 async function keyOf(probe: Probe, request: JourneyRequest, ids: readonly RequestPart[]) {
