@@ -28,10 +28,20 @@ export async function ageStoredTimes(ending: Ending, retries: Retries, last: Tri
 }
 
 /** Elapsed time can help only after a fault or when work is missing. Otherwise it could hide a duplicate by expiring it. */
-function mayAgeHelp({ trial: { plan } }: Play, review: TrialReview): boolean {
+function mayAgeHelp(play: Play, review: TrialReview): boolean {
+  const { kind } = play.trial.plan;
   if (review.isFinal) return false;
   const lacksWork = isWrong(review) && !review.hasSurplus;
-  return plan.kind === "fault" || (lacksWork && plan.kind !== "variation");
+  return kind === "fault" || (lacksWork && kind !== "variation" && !mayBeRightlyRefused(play, review));
+}
+
+/**
+ * Whether a baseline that has not run yet may explain a refusal, as when the other request wins the last seat.
+ * Time would free that seat for the loser. If no baseline explains the refusal, time passes in the confirmation run.
+ */
+function mayBeRightlyRefused({ open, end, setting, trial }: Play, { sequences }: TrialReview): boolean {
+  const known = setting.baselines.trials.flatMap(({ story, sent }) => (story === trial.plan.story ? String(sent) : []));
+  return open.length > 0 && !end.isSecondPlay && sequences.some((one) => !known.includes(String(one)));
 }
 
 /** Whether anything would react to backdated timestamps: a poll, a timed job, a client retry, or a job queue. */
