@@ -25,6 +25,8 @@ export interface Settings {
 export interface Sample {
   readonly seconds: number;
   readonly cells?: Cells;
+  /** The seconds until each finding, by its title. The last one that all runs have replaces `seconds`. */
+  readonly findings?: ReadonlyMap<string, number>;
   readonly details: string;
 }
 
@@ -120,14 +122,15 @@ function fastTests(run: Run): Side {
 
 function lastFinding(run: Run): Side {
   return async (folder) => {
-    const { cells = [], details } = await wholeRun(run)(folder);
+    const { details } = await wholeRun(run)(folder);
     const found = await findingsOverTime(historyIn(folder));
     const last = found.findings.at(-1);
     if (last === undefined) throw new Error(`the run in ${folder} has no finding: give a target file that fails`);
-    // The budget decides which other cells a run completes.
-    const failed = new Map([...cells].filter(([, state]) => state === "fail"));
-    failed.set("the number of findings", String(found.findings.length));
-    return { seconds: last.seconds, cells: failed, details: `${details}\n${findingsTable(found)}` };
+    // The values at the end of a title depend on the trial.
+    const findings = new Map(found.findings.map(({ title, seconds }) => [title.replace(/ \(.*\)$/, ""), seconds]));
+    // The budget decides which cells a run completes, so the findings take their place.
+    const cells = new Map([...findings.keys()].map((title) => [title, "found"]));
+    return { seconds: last.seconds, cells, findings, details: `${details}\n${findingsTable(found)}` };
   };
 }
 

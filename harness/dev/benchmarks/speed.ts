@@ -60,10 +60,19 @@ async function lineOf(row: Row, folder: string): Promise<string> {
   const differences = [...new Set(others.flatMap((cells) => cellDifferences(first ?? cells, cells)))];
   for (const line of differences) print(`  differs: ${line}`);
   if (differences.length > 0) process.exitCode = 1;
-  const [old = 0, own = 0] = [before, after].map((samples) => median(samples.map(({ seconds }) => seconds)));
+  const all = [...before, ...after];
+  const [old = 0, own = 0] = [before, after].map((samples) => median(samples.map((one) => secondsOf(one, all))));
   const cells = differences.length > 0 ? "differ" : "same";
   const figures = [`${old.toFixed(1)} s`, `${own.toFixed(1)} s`, (own / old).toFixed(2), row.goal.toFixed(2)];
   return `${[...figures, first ? cells : "-"].map((one) => one.padStart(8)).join("")}  ${row.title}`;
+}
+
+/** A faster run may reach more findings within its budget, which must not count against it. */
+function secondsOf({ seconds, findings }: Sample, all: readonly Sample[]): number {
+  if (findings === undefined) return seconds;
+  const shared = [...findings].filter(([title]) => all.every((one) => one.findings?.has(title)));
+  if (shared.length === 0) throw new Error("the runs have no finding in common: raise --budget");
+  return Math.max(...shared.map(([, at]) => at));
 }
 
 async function samplesOf(row: Row, folder: string): Promise<Record<"before" | "after", Sample[]>> {

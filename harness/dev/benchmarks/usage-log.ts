@@ -9,7 +9,7 @@ import { isMainThread } from "node:worker_threads";
 export interface Usage {
   /** With its threads, but without the service and the stores. */
   readonly cpuSeconds: number;
-  /** How often journeys read the stores. */
+  /** How often journeys read the database, apart from the round trips that restore it. */
   readonly readings: number;
 }
 

@@ -40,7 +40,7 @@ interface Restorable extends Restartable {
   readonly jobClock: JobClock;
 }
 
-/** Idemproof's own tests count the readings of the demo on this channel. */
+/** Idemproof's own tests count on this channel how often the demo reads its first store, the database. */
 const readings = channel("idemproof:reading");
 
 export class StoredState {
@@ -69,7 +69,7 @@ export class StoredState {
     const { stores, jobClock, aliases, jobs, polls } = this.#target;
     const from = performance.now();
     const atMs = Date.now();
-    if (stores.stores.some((_, at) => !known[at])) readings.publish(null);
+    if (!known[0]) readings.publish(null);
     const states = await settleAll(stores.stores.map(async (store, at) => known[at] ?? store.read()));
     const checkpoint = {
       atMs,
