@@ -18,6 +18,7 @@ import { addEnvironmentOptions } from "./options/environment-options.ts";
 import { addSizeOptions, folderPath, TARGET_HELP, upTo } from "./options/options.ts";
 import { addShardOptions } from "./options/shard.ts";
 import { addUrlOptions } from "./options/url-options.ts";
+import { showCost } from "./output/cost-line.ts";
 import { keylessNotice } from "./output/keyless-notice.ts";
 import { againCommandOf, knownNotice } from "./output/known-notice.ts";
 import { outlineText } from "./output/outline-text.ts";
@@ -98,7 +99,7 @@ export async function runAndPrint(
   }
   const signal = interruption();
   const marked = options.updateRoutes ? forUpdate(parts, choices, !options.isFirstRun) : parts;
-  await runTarget(marked, choices, {
+  const done = await runTarget(marked, choices, {
     signal,
     progress,
     onJudged: async (whole) => {
@@ -121,5 +122,6 @@ export async function runAndPrint(
       inspect: ({ judgement, directory }, copies) => keepUntilStopped(judgement, copies, directory, signal),
     }),
   }).finally(progress.end);
+  await showCost(parts, done, choices, signal);
   if (isVerbose()) process.stderr.write(progress.times.text());
 }
