@@ -44,7 +44,7 @@ export interface PlaySetting {
   readonly target: RestorableTarget;
   readonly requests: RouteRequests;
   readonly learnt: Learnt;
-  readonly baselines: { writes(place: string): boolean };
+  readonly baselines: { readonly trials: readonly RouteTrial[]; writes(place: string): boolean };
   readonly controlRuns: { baselineMsOf(member: string): number };
 }
 
