@@ -67,7 +67,7 @@ export function addBenchOptions(command: Command): Command {
     .option("--aa", "compare the baseline with itself (an A/A test), which must show no difference")
     .option(
       "--lateness <time>",
-      "how late Idemproof itself may send 99 % of its requests (default: relative to the measured latency)",
+      "the longest delay (p99) with which Idemproof may start requests (default: relative to the measured latency)",
       upToMs(600_000),
     )
     .option(

@@ -87,7 +87,7 @@ export function loadCommand(): Command {
     .option("--timeout <time>", `how long a client waits before it retries (default: ${timeoutMs}ms)`, millisecondsOf)
     .option(
       "--lateness <time>",
-      `how late Idemproof itself may send 99 % of its requests (default: ${latenessMs}ms)`,
+      `the longest delay (p99) with which Idemproof may start requests (default: ${latenessMs}ms)`,
       millisecondsOf,
     )
     .option("--seed <number>", "the random seed, to repeat a run (default: a new one)", upTo(SEED_MAX, 0))

@@ -24,8 +24,8 @@ export function clientsPage(): string {
     new KeyTables(links).of(formOf(clientSchema)),
     "## Scenarios",
     table(
-      ["scenario", "what happens", "what must hold"],
-      clientScenarios(strict).map(({ id, title, requirement }) => [code(id), text(title), text(requirement)]),
+      ["scenario", "what happens"],
+      clientScenarios(strict).map(({ id, title }) => [code(id), text(title)]),
     ),
     ...Object.entries(clientInvariants).flatMap(([mode, invariants]) => [
       `## Invariants of ${code(mode)}`,

@@ -14,7 +14,7 @@ const EXAMPLE = example(
   "    key.missing                [400]",
 );
 
-const INTRODUCTION = `A contract lists what an API promises about its idempotency keys. Name a built-in contract in the target file, as in \`contract: ietf-07\`. Or start from \`neutral\`, and add your own promises:
+const INTRODUCTION = `A contract lists what an API promises about its idempotency keys. Name a built-in contract in the target file, as in \`contract: ietf-07\`. Or write your own promises. They extend \`strict\`, unless you name another contract:
 
 \`\`\`yaml
 contract:

@@ -21,13 +21,18 @@ const PORT = /(?<=PORT=|127\.0\.0\.1:)3000\b/g;
 const PRELUDE = `exec 2>&1
 npx() { node "node_modules/.bin/$@"; }
 trap 'kill $(jobs -p) 2>/dev/null' EXIT`;
-/** Restores the defaults that a user has, because the test suite overrides them. */
+/** Restores the defaults that a user has, because the test suite overrides them. A user also has a name in Git. */
 const ENV = {
   IDEMPROOF_VERBOSE: "0",
   IDEMPROOF_NO_MINIMISE: "",
   NO_COLOR: "1",
   GITHUB_ACTIONS: "",
   GITHUB_STEP_SUMMARY: "",
+  GIT_CONFIG_GLOBAL: "/dev/null",
+  GIT_AUTHOR_NAME: "Reader",
+  GIT_AUTHOR_EMAIL: "reader@example.com",
+  GIT_COMMITTER_NAME: "Reader",
+  GIT_COMMITTER_EMAIL: "reader@example.com",
 };
 const INSTALLED = {
   idemproof: ".",

@@ -8,7 +8,7 @@ const INTRODUCTION = `# The policy of journeys
 A trial of a journey must end as its requests do when they run one after another. For each difference, the first matching rule below decides.
 A **failure** fails the run, a **question** makes it inconclusive until you answer, and a **note** is only reported.
 
-[Roles](../METHODS.md#roles) defines logs, caches, quantities, and bookkeeping. Data in \`tables.ignore\` is never compared. An expired lease counts as a fault.`;
+[The manual](../../../docs/reference/journeys.md#which-writes-count) defines logs, caches, quantities, and bookkeeping. Data in \`tables.ignore\` is never compared. An expired lease counts as a fault.`;
 
 export function policyPage(): string {
   const rowsOf = (rules: readonly Omit<Rule<never>, "applies">[]) =>

@@ -14,7 +14,7 @@ const EXAMPLE = example("npx idemproof run reference --quick --dry-run", "refere
 const INTRODUCTION = `\`--dry-run\` checks a target file, such as [this one](../start/gate.md). A key that ends in \`Ms\` takes [a time](commands.md#routes-and-times).
 A pointer is a JSON pointer such as \`/amount\`, or [a regular expression](operations.md#forms-xml-and-other-text). Top-level keys that begin with \`x-\` are ignored.`;
 
-const ABOUT_RULES = "A rule must return within 10 s. If it returns a row before the first request, the run stops.";
+const ABOUT_RULES = "A rule must return within 10 s.";
 
 export function targetFilePage(): string {
   const form = formOf(targetFileSchema);

@@ -24,7 +24,7 @@ export const RESPONSE_POLICY: readonly Rule<Case>[] = [
   {
     id: "key-in-field",
     level: "note",
-    when: "A used key succeeds with another payload, but the key was only measured, and may name an object. The run [asks about that route](../METHODS.md#the-identity-of-a-request)",
+    when: "A used key succeeds with another payload, but the key was only measured, and may name an object. The run [asks about that route](../../../docs/reference/journeys.md#keys-and-routes)",
     applies: ({ kind, trial, group: { name, facts } }) =>
       kind === "not-refused" &&
       !formIn(trial) &&
