@@ -1,9 +1,10 @@
 /** Turns the generated services of `../shapes/` into mutants with a smoke test. The DEFECT setting is the mutation. */
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
-import { axesInWords } from "../shapes/axes.ts";
+import { type Axes, axesInWords } from "../shapes/axes.ts";
 import { draw } from "../shapes/draw.ts";
 import { blueprintOf } from "../shapes/service/blueprint.ts";
+import { namerOf } from "../shapes/service/names.ts";
 import type { Mutant } from "./mutant.ts";
 import { CLIENT } from "./service.ts";
 
@@ -12,7 +13,10 @@ export const GENERATED = "generated";
 /** The number of generated services. It is about the number of mutations of one service in `services/`. */
 const COUNT = 24;
 const USED_UP = "It ignores keys, but the first request uses up its object, so a repeat is refused.";
+const UNSEEN_MAIL =
+  "Its relay deletes each mail, and sends it nowhere. An extra or a lost job without an effect passes.";
 const MAIN = pathToFileURL(join(import.meta.dirname, "..", "shapes", "service", "main.js"));
+const COMMANDS = { migrate: "node server.mjs migrate", start: "exec node server.mjs serve" };
 const DATABASES = { postgres: "${postgres}", mysql: "${mysql}", sqlite: "${scratch}/app.db" };
 
 export function generatedNames(seed: number): readonly string[] {
@@ -41,9 +45,20 @@ for (const [user, amount] of [["alice", 1999], ["bob", 450]])
   return {
     name: `${GENERATED}/${choice}`,
     does: env.AXES.replaceAll(/,(?!DEFECT)\w+=none/g, ""),
-    service: { migrate: "node server.mjs migrate", start: "exec node server.mjs serve", env, answers: {}, effects: [] },
+    service: { ...COMMANDS, env, answers: answersFor(axes), effects: [] },
     files: { ...CLIENT, "smoke.mjs": smoke, "server.mjs": `import ${JSON.stringify(MAIN)};\n` },
     harmless:
       axes.DEFECT === "none" ? "The service is correct." : axes.DEFECT === "no-keys" && resource ? USED_UP : undefined,
+    missed: axes.SIDE === "mail" && axes.DEFECT.startsWith("side-") ? UNSEEN_MAIL : undefined,
+  };
+}
+
+/** The lines for two false failures that docs/reference/limits.md describes. */
+function answersFor({ NOISE, NAMES, SHAPE, MECHANISM }: Axes): Mutant["service"]["answers"] {
+  const hasUnknownLog = NOISE === "request-log" && NAMES === "opaque";
+  const takesNextFreeRow = MECHANISM === "lease" && (SHAPE === "voucher" || SHAPE === "status");
+  return {
+    ...(hasUnknownLog && { "tables.ignore": [namerOf(NAMES)("{request_log}")] }),
+    ...(takesNextFreeRow && { "journeys.smoke.pauseMs": 0 }),
   };
 }

@@ -35,6 +35,12 @@ test.for([
   expect(judgement).toEqual({ verdict: "fail", line: expect.stringContaining(words) });
 });
 
+test("a version column does not make a third deposit look like a second payment", { timeout: 400_000 }, async () => {
+  const mutant = mutantOf(readService("wallet"), "none+version");
+  const judgement = await runAsUser(mutant, { root, main: MAIN, seed: 1, except: "race" });
+  expect(judgement).toMatchObject({ verdict: "pass" });
+});
+
 test("the plain script sees the harm of a missing constraint, and none in the correct service", async () => {
   const outbox = readService("outbox");
   expect(await plainHarmOf(mutantOf(outbox, "unique-f7cd"), root)).toContain("after four copies at once");

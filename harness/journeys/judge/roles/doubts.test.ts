@@ -126,3 +126,16 @@ test("a name such as `api_usage` does not fail a table that even a refused reque
   const judged = group({ A201: once, "A201 A201": twice }, { ...KEYED, ofEachRequest: ["api_usage"] });
   expect(levelIn(judged, played("A201 A201", twice, { kind: "repeat" }))).toBe("question");
 });
+
+test.each([
+  ["question", "10"],
+  ["failure", "20"],
+])("a count of visits in a row with the points of an order is a %s if a repeat leaves %s points", (level, points) => {
+  const was = { points: "0", seen_at: null, visits: "4" };
+  const after = (cells: StateChange["cells"]) =>
+    [order(), { place: "users", kind: "update", row: "1", was, cells }] as const;
+  const once = after({ points: "10", seen_at: "<today>", visits: "5" });
+  const twice = after({ points, seen_at: "<today>", visits: "6" });
+  const judged = group({ A201: once, "A201 A201": twice }, KEYED);
+  expect(levelIn(judged, played("A201 A201", twice, { kind: "repeat" }))).toBe(level);
+});

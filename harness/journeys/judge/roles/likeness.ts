@@ -95,17 +95,18 @@ function isBookkeepingBesideEffect(group: RouteGroup, { change, column = "" }: S
 }
 
 /**
- * Whether the column is a visit counter: even a replay increments it,
- * and only a timestamp such as `last_seen` changes with it.
+ * Whether the column is a visit counter: even a replay increments it, and changes nothing else in its table but a
+ * timestamp such as `last_seen`.
  */
 function isCountOfVisits(group: RouteGroup, difference: StateDifference): boolean {
   const { change, column = "" } = difference;
   // Times are compared by their day, so only the first request shows that the timestamp changes.
   const first = writesOnce(group).find(({ place, row }) => place === change.place && row === change.row);
-  const others = Object.entries({ ...first?.cells, ...change.cells }).filter(([name]) => name !== column);
-  if (change.kind !== "update" || others.length === 0 || others.some(([, value]) => value !== "<today>")) return false;
-  const again = writesOfRepeat(group).find((one) => siteOfDifference(one) === siteOfDifference(difference));
-  const isOneMore = again?.side === "other" && Number(again.actual) - Number(again.expected) === 1;
+  if (change.kind !== "update" || !Object.values({ ...first?.cells, ...change.cells }).includes("<today>"))
+    return false;
+  const [again, ...others] = writesOfRepeat(group).filter((one) => one.change.place === change.place);
+  if (again?.side !== "other" || again.column !== column || others.length > 0) return false;
+  const isOneMore = Number(again.actual) - Number(again.expected) === 1;
   return isOneMore && !isNamedAsQuantity(column) && isOfEachTry(group, change.place);
 }
 

@@ -103,9 +103,13 @@ function afterFinish(
     between.find(({ cellChanges }) => cellChanges.some((other) => isSameCell(cell, other)));
   // If the two payments are different kinds of requests, each must set the same final status when it is sent alone.
   const alone = step.action === earlier.step.action ? earlier : earlier.from.next.get(step.name);
+  // A number that this request changes again is a version or a count, and not a final status.
+  const isCount = (cell: CellChange): boolean =>
+    isNumeric(cell.to) && transition.cellChanges.some((other) => isSameCell(cell, other));
   const finishing = earlier.cellChanges.filter(
     (one) =>
       finishes(earlier, one) &&
+      !isCount(one) &&
       !isTimeOfUse(explorer, transition, one) &&
       alone?.cellChanges.some((other) => isSameCell(one, other) && one.to === other.to),
   );
