@@ -10,7 +10,7 @@ import type { RestoreOptions } from "../play/service/stored-state.ts";
 import { type Checkpoint, changedRows } from "../play/state/checkpoint.ts";
 import type { ProbeSetting } from "./identity/probe.ts";
 import type { JourneyRequest } from "./journey-requests.ts";
-import { PAUSES_MS } from "./record-test.ts";
+import { PAUSES_MS, quietMsOf } from "./record-test.ts";
 
 /** A replay waits `more` longer for background work than the recording did, up to `most` in total. */
 const LATE_MS = { more: 600, most: 30_000 };
@@ -142,5 +142,6 @@ export function latestWorkMs(target: RestorableTarget, all: readonly JourneyRequ
   const isUnchanged = (from: Checkpoint, to: Checkpoint): boolean =>
     target.noise.isEqual(target.state.changes(from, to), []);
   if (all.every(({ responded, after }) => isUnchanged(responded, after))) return 0;
-  return all.every(({ settled, after }) => isUnchanged(settled, after)) ? PAUSES_MS.short : PAUSES_MS.long;
+  if (all.some(({ settled, after }) => !isUnchanged(settled, after))) return PAUSES_MS.long;
+  return all.reduce((ms, one) => Math.max(ms, quietMsOf(one)), 0);
 }

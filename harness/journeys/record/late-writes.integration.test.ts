@@ -66,3 +66,47 @@ test("a race waits for the work that the other route does after its response", a
   );
   expect(new Set(mails), stdout).toEqual(new Set([2]));
 });
+
+/** A deposit writes a notice 400 ms after its response. By then, the test has sent its next request. */
+const NOTIFIER = `import { createServer } from "node:http";
+import pg from ${JSON.stringify(import.meta.resolve("pg"))};
+const pool = new pg.Pool({ connectionString: process.env.DB }).on("error", () => {});
+for (const table of ["deposits (key text primary key)", "notices (id serial)", "names (name text primary key)"])
+  await pool.query("create table if not exists " + table);
+createServer(async ({ url, headers }, response) => {
+  if (url === "/names") await pool.query("insert into names values ('Ann') on conflict do nothing");
+  if (url === "/names") await new Promise((done) => setTimeout(done, Number(process.env.NAME_MS)));
+  if (url === "/deposits") {
+    const { rowCount } = await pool.query("insert into deposits values ($1) on conflict do nothing", [headers["idempotency-key"]]);
+    if (rowCount || process.env.BUG === "yes") setTimeout(() => pool.query("insert into notices default values"), 400);
+  }
+  response.end("{}");
+}).listen(process.env.PORT, "127.0.0.1");`;
+
+test.each([
+  ["fail", "yes", 0],
+  ["pass", "no", 0],
+  ["fail", "yes", 600],
+  ["pass", "no", 600],
+])(
+  "a write after the pause of the recorder gives %s with BUG=%s, if the next request takes %i ms",
+  async (expected, BUG, NAME_MS) => {
+    const env = { PORT: "${port}", DB: "${postgres}", BUG, NAME_MS };
+    const directory = await temporaryFiles({
+      "server.mjs": NOTIFIER,
+      "smoke.mjs": `const headers = { "idempotency-key": crypto.randomUUID() };
+await fetch(process.env.IDEMPROOF_URL + "/deposits", { method: "POST", headers });
+await fetch(process.env.IDEMPROOF_URL + "/names", { method: "POST" });`,
+      "target.yaml": JSON.stringify({
+        name: "deposits",
+        start: { command: "exec node server.mjs", env, ready: "GET /", replicas: 1 },
+        journeys: { smoke: { command: "node smoke.mjs" } },
+      }),
+    });
+    const words = ["run", "target.yaml", "--quick", "--only", "retry-after-answer", "--json"];
+    const { stdout, stderr } = await idemproof(words, { directory });
+    const { verdict, routes } = JSON.parse(stdout);
+    expect(verdict, stderr + JSON.stringify(routes)).toBe(expected);
+    expect(stdout).not.toContain("a timer writes them");
+  },
+);

@@ -32,6 +32,7 @@ import { until } from "../../service/until.ts";
 import { failedProcessText } from "../../service/work/failed-process.ts";
 import type { JourneyContext } from "../journey-context.ts";
 import type { ObservedStep } from "../plans/route-plans.ts";
+import { longestPauseMs } from "../play/background/pauses.ts";
 import { POLL_MS_MAX } from "../play/background/polls.ts";
 import type { RestorableTarget } from "../play/service/restorable-target.ts";
 import { QUIET_MS } from "../play/service/waits.ts";
@@ -67,6 +68,10 @@ export interface Exchanged {
   readonly responded: Checkpoint;
   /** The checkpoint after the request's background work has finished. */
   readonly settled: Checkpoint;
+  /** Whether a timer of the service fired before the response. It may have written too. */
+  readonly hasMetTimer?: boolean;
+  /** The longest silence before a step of its background work. */
+  readonly gapMs?: number;
   /** The request's writing statements and calls, joined into a fingerprint of its code path. */
   readonly way: string;
   /** With `--since`: the time spans in which code coverage was measured for the request, and for its jobs. */
@@ -228,6 +233,7 @@ export function withCheckpoints(
     const earlierGets = request.method === "GET" ? [] : unpaused.splice(0);
     if (earlierGets.length > 0) await target.waits.settle(pauseMs);
     const ofRequest = await lineHook?.coverage?.enter("request");
+    const beganAt = performance.now();
     const before = await target.state.checkpoint();
     for (const one of earlierGets) target.promptRoutes.set(one.route, changedRows(one.responded, before).length === 0);
     const pathTokens = tokens.hideIn(request.path, before);
@@ -244,6 +250,7 @@ export function withCheckpoints(
     if (outcome?.kind === "responded")
       tokens.learnFrom({ ...outcome, body: outcome.body.text, requested: request.path });
     const responded = await target.state.checkpoint();
+    const hasMetTimer = target.clock.hasFiredSince(beganAt);
     const way = wayOf(gate.observed);
     const reads = gate.observed.flatMap(({ at, tables }) => (at.kind === "read" ? tables : []));
     const ofJob = await lineHook?.coverage?.enter("job");
@@ -276,6 +283,8 @@ export function withCheckpoints(
       before,
       responded,
       settled,
+      hasMetTimer,
+      gapMs: longestPauseMs(gate.timeline, gate.timeline),
       way,
       reads,
       steps: [...gate.observed],
@@ -284,6 +293,11 @@ export function withCheckpoints(
       ...(ofRequest && ofJob && { windows: [ofRequest, ofJob] }),
     });
   };
+}
+
+/** The silence after which a replay of the request has done all of its background work. */
+export function quietMsOf({ gapMs = 0 }: Exchanged): number {
+  return gapMs < PAUSES_MS.short ? PAUSES_MS.short : gapMs + PAUSES_MS.short;
 }
 
 export function wayOf(steps: readonly ObservedStep[]): string {

@@ -63,6 +63,11 @@ export class ServiceClock implements Disposable {
     return this.#isOn ? Math.max(1, this.#askAt - performance.now()) : Infinity;
   }
 
+  /** Whether a timer that is no poll has become due since `from`, as far as the latest proof shows. */
+  hasFiredSince(from: number): boolean {
+    return this.#nextTimerAt > from - SHORT_MS && this.#nextTimerAt <= performance.now();
+  }
+
   /** Waits for `ms`, or until the processes show that only their polls will run in that time. */
   async untilStarted(ms: number): Promise<void> {
     const end = performance.now() + ms;

@@ -12,7 +12,7 @@ import { RouteSetting } from "../../play/route-setting.ts";
 import { QUIET_MS } from "../../play/service/waits.ts";
 import type { Checkpoint } from "../../play/state/checkpoint.ts";
 import type { JourneyRequest } from "../journey-requests.ts";
-import { PAUSES_MS } from "../record-test.ts";
+import { quietMsOf } from "../record-test.ts";
 import type { Reaction } from "./bisect.ts";
 
 export type ProbeSetting = Pick<PlaySetting, "service" | "target">;
@@ -89,7 +89,7 @@ export async function sendCopy(
   const isLate = !target.noise.isEqual(target.state.changes(recorded.responded, recorded.settled), []);
   await target.waits.drain(QUIET_MS);
   await target.waits.settle(
-    awaitsJobs || (isLate && target.polls.size === 0) ? PAUSES_MS.short : QUIET_MS,
+    awaitsJobs || (isLate && target.polls.size === 0) ? quietMsOf(recorded) : QUIET_MS,
     awaitsJobs ? POLL_MS_MAX : 0,
   );
   const end = await target.state.checkpoint();

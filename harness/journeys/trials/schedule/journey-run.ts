@@ -26,6 +26,7 @@ import { withRefusalsAndKeys } from "../../record/learn-refusals.ts";
 import { keyAt } from "../../record/once-evidence.ts";
 import { type Pauses, type RecordedTest, recordTest, sequenceOf, TestFailure } from "../../record/record-test.ts";
 import { factsOf, type JourneyRoles, rolesIn } from "../../record/route-facts.ts";
+import { hasStrayWork } from "../../record/stray-work.ts";
 import { SuiteGaps } from "../../record/suite/suite-gaps.ts";
 import { learnRepeat } from "../columns/retry/repeats.ts";
 import { noteUniqueRow } from "../columns/retry/unique-rows.ts";
@@ -269,6 +270,11 @@ export class JourneyRun {
     const ofStart = await timersOf(this, named[0]?.before.atMs ?? 0);
     for (const one of named) this.target.aliases.learn(one);
     this.target.signIns.learn(named);
+    if (this.#mayPauseLonger && (await hasStrayWork(this, named))) {
+      this.slowDown();
+      await service.running.lineHook?.coverage?.enter("start");
+      return this.#recordRequests();
+    }
     const all = await withPlayedLinks(this, await withRefusalsAndKeys(this, this.file, named));
     const otherStates = (tables: ReadonlySet<string>) => statesForJobs(this, all, tables);
     const jobs = await findTimedJobs(this, this.file, all, { prefix, ofStart, otherStates });
@@ -283,6 +289,11 @@ export class JourneyRun {
       "baselines",
     );
     return [...all, ...jobs.runs];
+  }
+
+  /** A suite has too many requests for long pauses. */
+  get #mayPauseLonger(): boolean {
+    return this.#pauses === "short" && this.#recorded === undefined && this.file.suite === undefined;
   }
 
   async #routesAmong(

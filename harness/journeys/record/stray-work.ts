@@ -1,0 +1,39 @@
+/**
+ * Checks that the recorder has paused long enough. A write that comes after its pause is recorded as the work of a later
+ * request. No baseline then has it, so trials would take it for the write of a timer, and miss that a repeat doubles it.
+ */
+
+import { firstOfEach } from "../../core/grouped.ts";
+import { differencesBetween, siteOfDifference } from "../../model/run/state-changes.ts";
+import { until } from "../../service/until.ts";
+import { sequenceTrial } from "../plans/route-plans.ts";
+import { POLL_MS_MAX } from "../play/background/polls.ts";
+import { LATE_MS, LOOK_EVERY_MS } from "../play/baselines/control.ts";
+import { RouteSetting } from "../play/route-setting.ts";
+import { QUIET_MS } from "../play/service/waits.ts";
+import type { ProbeSetting } from "./identity/probe.ts";
+import type { JourneyRequest } from "./journey-requests.ts";
+
+/** Whether the recording has a write that may be late work, and that its request does not make when it is sent alone. */
+export async function hasStrayWork(probed: ProbeSetting, all: readonly JourneyRequest[]): Promise<boolean> {
+  const { state, noise, waits } = probed.target;
+  const sitesOf = (changes: JourneyRequest["changes"]) =>
+    differencesBetween(changes, [], noise.varying).map(siteOfDifference);
+  const suspects = all.flatMap((request) => {
+    const { answer, hasMetTimer, before, responded, after } = request;
+    const late = answer === "untested" ? [] : sitesOf(state.changes(hasMetTimer ? before : responded, after));
+    return late.length > 0 ? { request, late } : [];
+  });
+  for (const { request, late } of firstOfEach(suspects, ({ request, late }) => `${request.shape} ${late}`)) {
+    const { plays } = new RouteSetting(probed, request, request.before);
+    const play = await plays.send(sequenceTrial("clean", [request.name]), (one) => one.send([request.name], 0));
+    if (play.open.length > 0) continue;
+    const hasAll = async (): Promise<boolean> => {
+      const isSettled = waits.isSettled(QUIET_MS, POLL_MS_MAX);
+      const actual = sitesOf(await play.look());
+      return isSettled && late.every((site) => actual.includes(site));
+    };
+    if (!(await until(hasAll, request.after.atMs - request.responded.atMs + LATE_MS, LOOK_EVERY_MS))) return true;
+  }
+  return false;
+}
