@@ -112,6 +112,6 @@ function notesOf(group: RouteGroup): readonly string[] {
   if (repeat.effect === "runs-again" && group.name in onceBy)
     return [`a repeat of ${route} runs again, although it must count once. A run reports that`];
   return routeQuestions(group).map(
-    ({ message }) => `${message}. The first run asks about it, and \`${ownCommand("accept")}\` saves your answer`,
+    ({ message }) => `${message} The first run asks about it, and \`${ownCommand("accept")}\` saves your answer`,
   );
 }
