@@ -230,7 +230,10 @@ export const reportSchema = z.strictObject({
   fuzz: reportedSearch.optional(),
   /** The routes that `--since` has selected. If it selects none, the verdict is `skip`, and the exit code is 0. */
   since: selectionSchema.optional(),
-  /** Only if `--against` has started the merge base: what is old. `known` then has the verdict without it. */
+  /**
+   * Only if `--against` has started the merge base: the findings that the base has too. `known` then has the verdict
+   * without them.
+   */
   against: comparisonSchema.optional(),
   /** Only for an unfinished run of journeys: the command that continues it. */
   resume: z.string().optional(),

@@ -25,7 +25,10 @@ export interface Settings {
 export interface Sample {
   readonly seconds: number;
   readonly cells?: Cells;
-  /** The seconds until each finding, by its title. The last one that all runs have replaces `seconds`. */
+  /**
+   * The seconds until each finding, by its title. If set, the run's time is that of the last finding that all runs
+   * share, and not `seconds`.
+   */
   readonly findings?: ReadonlyMap<string, number>;
   readonly details: string;
 }

@@ -47,7 +47,7 @@ function marksOf(failure: Case, { places, column, disturbance, isOfNewRows }: Fa
   if (last === undefined) return [];
   const isSameEffect = (one: Deed): boolean => (isCall(one) && disturbance !== "race") || hasSameValues(one, last);
   const first = steps.find((one) => one !== last && isSameStep(one, last) && isSameEffect(one));
-  // In a race, a write that follows no other one has overwritten nothing.
+  // If only one request of a race wrote here, it cannot have overwritten the other's write.
   if (disturbance === "race" && kind !== "extra-effect" && there.every((one) => isSameActor(one, last))) return [];
   if (first === undefined || kind !== "extra-effect") {
     const site = `${places[0]}${ofColumn.length > 0 ? `.${column}` : ""}`;

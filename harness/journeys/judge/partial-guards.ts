@@ -1,6 +1,6 @@
 /**
- * Finds a failure of a guard that the base lacks altogether. The base promises nothing about a repeat, so it passes the
- * trial. But it writes twice there too, so the branch makes nothing worse.
+ * Finds a duplicate write that is not new, although only the branch fails the trial. The branch adds a guard against
+ * repeats, and that guard fails. The merge base has no guard, so it passes, but it writes twice too.
  */
 import type { RouteGroup, RouteTrial } from "../../model/run/route-group.ts";
 import { siteOfDifference } from "../../model/run/state-changes.ts";
@@ -40,14 +40,14 @@ function isRepeated({ name }: RouteGroup, { sent, end }: RouteTrial): boolean {
   return end.start === undefined && sent.length > 1 && sent.every((one) => one === name);
 }
 
-/** A trial that disturbs the new guard does not exist on the base. Its plain repeat then stands in. */
+/** The base's plays of the trial `name`. The base lacks a trial that targets the new guard, so use its plain repeat. */
 function playsOf(base: RouteGroup, name: string): readonly RouteTrial[] {
   const repeated = base.trials.filter((one) => isRepeated(base, one));
   const same = repeated.filter(({ end }) => end.identity?.name === name);
   return same.length > 0 ? same : repeated.filter(({ kind }) => kind === "clean");
 }
 
-/** The rows and columns of `place` that have more than after one request. */
+/** The rows and columns of `place` where the trial leaves more than a single request does. */
 function doubledIn(group: RouteGroup, trial: RouteTrial, place: string): readonly string[] {
   const once = group.trials.find(
     ({ kind, sent, end }) => kind === "clean" && end.start === undefined && sent.length === 1 && sent[0] === group.name,

@@ -61,7 +61,7 @@ export const weighedTrials = onceFor((group: RouteGroup): readonly WeighedTrial[
   }),
 );
 
-/** The baseline counts as one execution. */
+/** Returns the worst harm of a trial. The baseline's effects count as one execution, which is the most allowed. */
 function worstHarm(told: Told, works: readonly WrongSite["work"][]): Harm | undefined {
   const tallies = works.map((work) => ({ ...WEIGHTS[work], isProof: true }));
   return harmsOf({ told, must: Number(told !== "refusal-after-failure"), may: 1, accepted: 0, tallies })[0];

@@ -42,7 +42,10 @@ interface Work {
 interface SavedNames {
   /** These routes are never split. */
   readonly kept: readonly string[];
-  /** The routes whose repeat may run again. That answer was for one handler, so only the first writer keeps the name. */
+  /**
+   * The routes whose repeat may run again. The user allowed that for one handler, so after a split only the first
+   * handler that writes keeps the route's name.
+   */
   readonly allowed: readonly string[];
 }
 

@@ -7,8 +7,8 @@ import type { Checkpoint } from "../play/state/checkpoint.ts";
 import type { RecordedTest } from "./record-test.ts";
 
 /**
- * The statements of the first `start` ms may belong to the start. The watch ends at `least`, or at `most` if a poll
- * came only once. `slow-polls.ts` finds slower polls.
+ * Times for watching the idle service. Statements before `start` may be start-up work. The watch ends at `least`, or as
+ * late as `most` if a poll came only once or rows changed. `slow-polls.ts` finds slower polls.
  */
 const OBSERVE_MS = { start: 600, least: 1_800, most: 3_000 };
 

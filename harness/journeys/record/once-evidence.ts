@@ -30,7 +30,7 @@ export interface OnceEvidence {
   readonly repeatLogs?: RepeatLogs;
   /** The headers that an experiment has shown to be credentials, in lower case. */
   readonly callerHeaders?: readonly string[];
-  /** Only its path, or only its signature, makes the request an event. That holds only if the service recognises a repeat. */
+  /** Only its path or its signature suggests an event. It counts as one only if the service recognises a repeat. */
   readonly isOnlyAtHook?: boolean;
   /** The measured key may also be the id of an object. */
   readonly mayNameObject?: boolean;

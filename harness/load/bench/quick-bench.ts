@@ -36,7 +36,7 @@ export async function quickBench(target: Target, backends: Partial<Backends>, si
   }).finally(() => rm(directory, { recursive: true, force: true }));
 }
 
-/** Without the store proxy, no further replica starts to count the statements. */
+/** Also turns the store proxy off, so that the bench starts no extra replica to count statements. */
 function withOneReplica(target: Target): Target {
   const { file } = target;
   return file.start

@@ -114,7 +114,10 @@ export function rankOfWork({ isLong }: Scenario, isExpected: boolean, mayEndEarl
   return mayEndEarly ? 0.5 : -2;
 }
 
-/** Only one environment can run the network faults. Among many, it leaves all that ranks before them to the others. */
+/**
+ * Only one environment can run the network faults. If there are many environments, that one leaves the scenarios of a
+ * lower rank to the others, unless they need a network fault.
+ */
 export function roleAmongMany({ name }: Stage): Role {
   return name === LINKED_STAGE ? { leaves: (one) => !one.usesLinks && rankOf(one) < 2 } : {};
 }

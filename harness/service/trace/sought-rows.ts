@@ -3,7 +3,7 @@ import type { StateChange } from "../../model/run/state-changes.ts";
 import { columnsEqualIn, whereClauseOf } from "../../model/text/sql.ts";
 import type { Heard } from "./heard.ts";
 
-/** Marks a read that tests columns of one of the new rows in `changes`, and has that row's value for each of them. */
+/** Marks a read that looks for a row that `changes` inserts: its `where` compares columns with that row's values. */
 export function withSoughtRow(heard: Heard, changes: readonly StateChange[]): Heard {
   const { step } = heard;
   if (step.type !== "statement" || step.kind !== "read") return heard;

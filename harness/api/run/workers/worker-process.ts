@@ -56,7 +56,7 @@ async function work(order: WorkerOrder): Promise<void> {
     if (!signal.aborted) console.error(text);
     end(text);
   });
-  // Sending waits for the earlier messages.
+  // Messages go out in order, so this empty one delays the exit until all earlier ones are sent.
   process.send?.(JSON.stringify({ type: "progress", entries: [] }), undefined, undefined, quit);
 }
 

@@ -233,7 +233,10 @@ export class Polls {
     if (poll.idleResults.has(result) && at - gapMs > this.firedAt) noteGap(poll, gapMs);
   }
 
-  /** Takes over the SQL polls of another environment. A Redis command may name its process, and so never come here. */
+  /**
+   * Copies the SQL polls of another environment. Skips Redis polls: one may contain the name of its process, and would
+   * then never occur here.
+   */
   adopt(other: Polls): void {
     for (const [name, poll] of other.#polls)
       if (!poll.namesKeys && other.isQuick(name) && !this.isQuick(name))

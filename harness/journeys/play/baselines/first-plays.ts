@@ -128,7 +128,7 @@ async function playUntil(
   const [atOnce, earlySteps] = [play.end.changes, gate.timeline.length];
   let [seen, observedCount, unobservedMs] = [atOnce, gate.observed.length, 0];
   if (quietMs > 0) await target.waits.settle(quietMs);
-  /** How many steps the service had taken when each poll had run, and work was still missing. */
+  /** The number of steps at the first moment when all polls had run but the state still differed from `expected`. */
   let polledCount = Infinity;
   const isOver = async (): Promise<boolean> => {
     const isSettled = target.waits.isSettled(QUIET_MS);

@@ -1,6 +1,6 @@
 /**
- * Ends a wait as soon as the service's processes show that nothing would happen during it. No turn of a timer is left
- * out: the polls take theirs early, and any other timer keeps the real wait.
+ * Ends a wait as soon as the service's processes show that nothing would happen during it. No timer is skipped: polling
+ * timers fire early, and any other timer that is due makes the wait take its real time.
  */
 import { setImmediate as nextTurn, setTimeout as sleep } from "node:timers/promises";
 import { withTimeLimit } from "../../../http/burst/time-limit.ts";
@@ -11,11 +11,14 @@ import type { Polls } from "../background/polls.ts";
 import type { Gate } from "../gate/gate.ts";
 import type { Origin } from "./origin.ts";
 
-/** A share of each wait stays real, for what no process can know of, such as the login of a native driver. */
+/** This share of each wait takes real time, for work that a process cannot report, such as a native driver's login. */
 const REAL = { share: 0.1, mostMs: 50 };
 /** To wait this long costs less than to fire a poll. */
 const SHORT_MS = 15;
-/** A busy process is asked again after this share of the time since the last activity, so that a long task gets few questions. */
+/**
+ * The delay before a process is asked again whether it is idle, as a share of the time since the last activity. So a
+ * long task is rarely interrupted.
+ */
 const AGAIN = { share: 0.125, mostMs: 50 };
 const ANSWER_MS = 1_000;
 
@@ -31,7 +34,7 @@ interface Silence {
   readonly since: number;
   /** By how much the polls are ahead of the real time. */
   skippedMs: number;
-  /** Whether an early turn of a poll proves nothing. */
+  /** Set if the service read the time after a poll fired early. That poll might find work at its real time. */
   needsRealPolls: boolean;
   /** How often the polls were fired because a play waited for them. */
   firings: number;
@@ -180,7 +183,7 @@ export class ServiceClock implements Disposable {
     // An early call to a dependency would count as a further effect.
     if (fresh.length > 0 && gate.begunCalls.length === 0 && gate.observed.every(({ at }) => at.kind !== "lookup"))
       sockets.polls = [...new Set([...sockets.polls, ...fresh])];
-    // A statement that was sent before an answer reaches the gate in this turn of the event loop.
+    // The service may have sent a statement before it answered. Yield once, so that the gate sees that statement.
     await nextTurn();
     return answers;
   }

@@ -40,7 +40,7 @@ interface Restorable extends Restartable {
   readonly jobClock: JobClock;
 }
 
-/** Idemproof's own tests count on this channel how often the demo reads its first store, the database. */
+/** Gets a message for each read of the first store. Idemproof's own tests use it to count the demo's database reads. */
 const readings = channel("idemproof:reading");
 
 export class StoredState {

@@ -34,7 +34,10 @@ interface MeasuredKey extends RequestPart {
 
 /** The keys of each route. Later recordings and further environments reuse them, so that all of them agree. */
 const keysOf = onceFor((_: JourneyFile) => new Map<string, readonly MeasuredKey[]>());
-/** The routes that only their path or signature makes events, and whose repeat does work again. The run asks about them. */
+/**
+ * Routes that look like webhooks only by their path or signature, and that run again on a repeat. The run asks about
+ * them.
+ */
 const openHooksOf = onceFor((_: JourneyFile) => new Set<string>());
 
 /** Returns the requests, each with its signer and its measured key. The stores are then in an undefined state. */

@@ -42,7 +42,7 @@ export function obstacleToCopies({ file, service, target }: JourneyRun): string 
 }
 
 export class FurtherEnvironments {
-  /** The worker processes that share this machine, and the limit of `environments`. */
+  /** How many processes share this machine's cores and the `environments` limit. */
   processes = 1;
   readonly #first: JourneyRun;
   readonly #isQuick: boolean;

@@ -66,7 +66,9 @@ export class JourneyRun {
   onRequests: ((all: readonly JourneyRequest[]) => Promise<void>) | undefined;
   /** The routes whose trials run in other worker processes. */
   elsewhere: readonly string[] = [];
-  /** Their requests get baselines here too, so that all processes agree on which route plays a race. */
+  /**
+   * The routes of other workers. They get baselines here too, so that all processes agree on which route plays a race.
+   */
   #ofOthers: readonly JourneyRoute[] = [];
   /** The routes that have had their baselines, keyed by name, in the order of the recording. */
   readonly #routes = new Map<string, JourneyRoute>();
@@ -148,7 +150,7 @@ export class JourneyRun {
     this.#noteLostRoutes(all, isWanted);
   }
 
-  /** Stands for requests that have had no baseline yet. */
+  /** Returns placeholder routes for requests that have had no baseline yet. */
   unbegun(some: readonly JourneyRequest[], all: readonly JourneyRequest[]): Promise<readonly JourneyRoute[]> {
     const routeOf = (request: JourneyRequest) =>
       this.#madeOf({ request, setting: new RouteSetting(this, request, request.before), problem: NOT_BEGUN }, all);

@@ -10,7 +10,7 @@ import { SharedParts } from "./shared-parts.ts";
 
 const BY_TITLE = new Map(PHASES.map((one) => [one.title, one]));
 
-/** The time of the baseline weighs as much as this many measured plays. */
+/** In the average time of a play, the baseline's time counts as this many measured plays. */
 const BASELINE_WEIGHT = 10;
 /** One measurement counts as at most this many times what was expected. */
 export const SLOWER_MAX = 3;

@@ -38,7 +38,7 @@ export class WorkerPool {
   readonly #shares: Share[] = [];
   /** The latest record that a worker has sent for each request. */
   readonly #groups = new Map<string, RouteGroup>();
-  /** The requests that the workers have, as they stand in the report until their records arrive. */
+  /** Placeholders for the workers' requests. The report shows them until the real records arrive. */
   #unbegun: readonly JourneyRoute[] = [];
   #order: readonly string[] = [];
   #isSaved = false;
@@ -110,7 +110,7 @@ export class WorkerPool {
       return routes;
     });
     this.#unbegun = [];
-    // The notes of a journey stand with a route of this process, so it needs one.
+    // A journey's notes are stored with a route of this process. If it has no route, take one back from a worker.
     return this.#journey.routes.size > 0 ? returned : [...returned, ...(this.#shares[0]?.routes.slice(0, 1) ?? [])];
   }
 

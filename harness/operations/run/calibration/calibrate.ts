@@ -198,7 +198,8 @@ async function withKeylessRepeats(found: Found & Fitted): Promise<Found & Fitted
 /** Learns the background statements, which a replica sends before it gets any request. Then logs the callers in. */
 async function greet({ running, sessions, state, signal, target }: Stage, upAt: number): Promise<void> {
   const leftMs = upAt + BACKGROUND_MS - performance.now();
-  // A journey watches the idle service itself, and ends the learning then.
+  // A journey watches the idle service and calls `stopLearning` itself. Do it here only if a caller must log in or be
+  // set up first.
   const proxies =
     target.file.journeys && Object.values(target.file.callers).every((one) => !one.login && !one.setup)
       ? []

@@ -122,7 +122,7 @@ class RestorableDatabase implements OpenedDatabase {
     await this.#sessions[Symbol.asyncDispose]();
   }
 
-  /** A checkpoint reads all stores at once. So this lets a reading go first, and takes the list that comes with it. */
+  /** A checkpoint calls `read` and this method together. Let `read` go first, and reuse the list that it fetches. */
   async #databases(): Promise<readonly ListedDatabase[]> {
     const askedAt = performance.now();
     await nextTurn();

@@ -22,11 +22,11 @@ interface CheckThenAct {
 }
 
 /**
- * Pauses after the checks for the most contested write. That is a write which a repeat checks for and then leaves out,
- * because only one copy may make it. If a repeat leaves out none, it is a write that moves a number.
+ * Picks up to three pauses, each between a check and the write that follows it. A write is contested if a repeat makes
+ * its check and then skips it. If there is no such write, the writes that change a number are contested.
  *
- * An earlier write may turn the duplicate away before it gets there, so the first contested write and the first check
- * of the request follow.
+ * The pause before the last contested write comes first. An earlier write may already stop the duplicate, so the pauses
+ * before the first contested write and after the request's first checks follow.
  */
 export function likeliestHolds(holds: readonly TrialPlan[], evidence: Evidence): readonly TrialPlan[] {
   const { points } = evidence.handler;

@@ -29,7 +29,8 @@ export async function tryKills({ run, requests, baselines }: JourneyRoute, exten
   if (!isObserved(handler) || (toPlay(plans).length === 0 && hasUnseenWrites(handler, changes, run.records)))
     run.candidates.leaveOpen({ situation: "crash", id: "a kill at a commit" }, UNOBSERVED);
   const ofTriedJob = extent.triesJob ? [] : killTrials(handler, extent.isQuick, facts).filter(isInJob);
-  // A tick needs a trial. Without one, the cell would depend on which routes share a worker or a shard.
+  // A cell passes only if a trial ran, so keep one. Otherwise the cell would depend on which routes share a worker or a
+  // shard.
   const kept = toPlay(plans).length > 0 ? [] : toPlay(ofTriedJob).slice(0, 1);
   const spared = ofTriedJob.filter((one) => !kept.includes(one));
   await tryAll(run, [...plans, ...kept, ...withoutTriedJobs(spared, extent)]);

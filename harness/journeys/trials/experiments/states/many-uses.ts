@@ -19,8 +19,9 @@ export async function servesManyUses(explored: Explored, found: SecondBooking): 
 }
 
 /**
- * Whether the request has moved a deadline of its object on, or stored another date than the first, as for a further
- * month. A deadline in another row does not count, because a bill that is paid twice also extends a membership twice.
+ * Whether the request is for a new period, such as the next month: it changes a deadline of its object, or stores a
+ * date that `earlier` did not. Updates of other tables do not count, because paying one bill twice also extends a
+ * membership twice.
  */
 function isForNewPeriod(transition: Transition, earlier: Transition): boolean {
   const { object, part } = transition.step.action;

@@ -17,7 +17,10 @@ import { savedStatesOf } from "./saved-lines.ts";
 /** A later deadline is often a date that the test chooses. A wait would pass it in some runs, and not in others. */
 const AGES_OF_DEADLINES = AGES.slice(0, 2);
 
-/** Returns the wait as a request with the changes of its jobs. Undefined if no job or deadline is due at that time. */
+/**
+ * Lets `age` pass, runs the jobs that are due, and returns their changes in the form of a request. Undefined if no job
+ * or deadline is due at that time.
+ */
 export async function sendWait(
   route: JourneyRoute,
   kind: ObjectKind,
