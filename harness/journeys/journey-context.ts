@@ -1,4 +1,4 @@
-/** All that the journeys get from the run. Their code calls it `service`. */
+/** Everything that the run provides to the journeys engine, whose code calls this object `service`. */
 
 import type { CellCount } from "../model/run/progress.ts";
 import type { RouteGroup } from "../model/run/route-group.ts";
@@ -9,7 +9,7 @@ import type { TrialIdentity } from "../model/run/trial-identity.ts";
 import type { Workers } from "../model/run/workers.ts";
 import type { ScenarioContext } from "../service/run-context.ts";
 
-/** A load test plays only baselines, and so gives none of the optional members. */
+/** A load test runs only baselines, so it sets none of the optional fields. */
 export interface JourneyContext extends ScenarioContext {
   readonly trialWatch?: RouteWatch;
   /** The questions that the trials may ask the judge. */
@@ -41,7 +41,7 @@ export interface RouteWatch {
   countWith?(count: () => CellCount): void;
   /** Reports a confirmed failure. */
   fail(group: RouteGroup): void;
-  /** For a route that has only known failures so far: whether this failure is not among them. */
+  /** Whether this failure may be new: the known failures lack it. Needs `--against`, or only known ones so far. */
   isUnknown?(route: string, trial: TrialIdentity, wrong: readonly string[]): boolean;
   /** Whether a reported failure of this route is missing from the known failures. */
   hasNewFailure?(route: string): boolean;

@@ -100,7 +100,7 @@ export async function runJourneys(step: RelatedStep, service: JourneyContext, fi
       changed.selectAmong(all);
       const deal = spare === undefined && choice.deal(name, all, ({ route }) => changed.isSelected(route));
       if (deal) service.journal.record({ type: "dealt", at: service.now(), deal });
-      // The other routes of `--since` stay here, because their first trials may change the selection.
+      // Workers get only the routes that `--since` has selected. The rest stay here, as a trial may still select them.
       const selected = all.filter((one) => isWanted(one) && changed.isSelected(one.route));
       if (isWhole && !share) further.processes = await pool.deal(step, all, selected);
       await census.add(name, all, journey.gaps?.reached);
@@ -112,7 +112,7 @@ export async function runJourneys(step: RelatedStep, service: JourneyContext, fi
     if (restless.length > 0)
       journey.omitted.add(`not compared, because they change without a request: ${restless.join(", ")}`);
     const records = () => {
-      // `--bail` ends the run within the trial whose failure selects the route.
+      // Update the selection first: `--bail` may have ended the run during the trial whose failure selects a route.
       changed.selectMore();
       return journey.listed.map((route) =>
         orBareRecord(route.run, () => withQuestionedLines(traces.addedTo(recordOf(journey, route, isWhole)), route)),

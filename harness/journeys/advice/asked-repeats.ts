@@ -31,7 +31,7 @@ export function withAskedRepeats(history: RunHistory, warnings: readonly Warning
   });
 }
 
-/** The answer covers all requests of the route, so its question must show what each of them does again. */
+/** Adds what the route's other requests do on a repeat, because the user's one answer applies to all of them. */
 function withOtherEffects(shown: Warning, all: readonly Warning[]): Warning {
   const { message, repeat } = shown;
   const others = new Set(all.flatMap((one) => (one.repeat?.effect === repeat?.effect ? [] : one.repeat?.effect)));

@@ -145,7 +145,7 @@ function draftsFor(failed: FailedTrial, script: TrialScript): readonly ScriptDra
   ];
 }
 
-/** False if a baseline had written each harmed table before its jobs began. */
+/** Whether a background job may write a harmed table. False if the baseline's jobs changed none of those tables. */
 function mayBeOfJob({ group, trial, wrong }: FailedTrial): boolean {
   const { changes, beforeJobs } = assessmentsOf(group).get(trial)?.clean.end ?? {};
   const ofHarm = (all: typeof changes) =>
@@ -156,8 +156,8 @@ function mayBeOfJob({ group, trial, wrong }: FailedTrial): boolean {
 }
 
 /**
- * A repaired service handles a race as it handles those requests in turn, so that is the most telling baseline.
- * If even that repeats the work, each request is sent once. A request that reuses a key is left out.
+ * The steps of the script's baseline. For a race, it sends the same requests in turn, which is how a repaired service
+ * behaves. If a plain repeat also runs again, it sends each request once. It omits a request that reuses a key.
  */
 function cleanStepsOf(
   failed: FailedTrial,

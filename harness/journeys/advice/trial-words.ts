@@ -34,7 +34,7 @@ export function triggerInWords({ group, trial, keyUse, assessment }: Outcome): s
     const [moment, point] = [step.isAfter ? "right after" : "before", pointInWords(step.at)];
     const [other, subject] = second === first ? ["its duplicate", "a duplicate"] : [second, second];
     const standard = ` with ${other} ${moment} the ${point}`;
-    // A read of another table only marks the moment. Its name would lead the reader away from the defect.
+    // If the pause is at a read of a table that is not wrong, omit its name: it would distract from the defect.
     const places = assessment.differences.map(({ difference }) => difference.change.place);
     const isAside = step.at.kind === "read" && places.length > 0 && !places.includes(step.at.place);
     const when = isAside ? "midway" : `${moment} its ${point}`;

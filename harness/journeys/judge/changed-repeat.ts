@@ -1,4 +1,4 @@
-/** Asks about a repeat that has no second effect, but gets another response than the snapshot says. */
+/** Asks about a repeat that has no second effect, but whose response differs from the one in the snapshot. */
 
 import type { Question } from "../../model/run/footprint.ts";
 import { type RouteFacts, repeatOf } from "../../model/run/route-facts.ts";

@@ -100,7 +100,7 @@ function onlyAllowedRepeats(groups: readonly RouteGroup[]): Verdict | undefined 
   return { result: "skip", excused: false, isLasting: true, reason };
 }
 
-/** Counts the trials by their results. A report lists them as keys. */
+/** Counts the trials by result. The report shows them in its counts of keys, with one key for each trial. */
 export function trialCounts({ history, verdict, limited }: Check): Reconciliation {
   const standing = [...(verdict.result === "fail" ? verdict.violations : []), ...limited.map((one) => one.violation)];
   const failed = new Set(standing.flatMap(({ markers = [] }) => markers));

@@ -57,7 +57,10 @@ function copiesIn({ group, trial, clean, difference, differences }: DifferenceCo
   );
 }
 
-/** A call that may be repeated may also be sent on a best-effort basis, unless its failure fails the request for good. */
+/**
+ * Whether a call that may be repeated is missing. Such a call may be best-effort, so only the owner can judge that.
+ * False if the call's failure made the request fail with a 5xx and no retry succeeded.
+ */
 function isLostCall(context: DifferenceContext): boolean {
   const { trial, difference } = context;
   const isFailed = trial.fault?.id === "call-failed" && trial.fault.place === difference.change.place;

@@ -1,4 +1,4 @@
-/** With `--against`, takes away what keeps the merge base from passing too. */
+/** With `--against`, an obstacle that the merge base also has does not block the run. This file removes those. */
 
 import type { BaseComparison } from "../../model/run/base-comparison.ts";
 import { extended } from "../../model/run/extended.ts";
@@ -10,7 +10,7 @@ export function withoutOldObstacles(history: History, { against }: RunHistory): 
   return extended(history, { related: routeGroupsIn([history]).map((group) => withoutOld(group, against)) });
 }
 
-/** Marks the cells, and drops the obstacles, that keep the merge base from passing too. */
+/** Drops the obstacles that the merge base also has, and marks the cells that do not pass there either. */
 function withoutOld(group: RouteGroup, { cells, reasons }: BaseComparison): RouteGroup {
   const { route, missingSnapshot, lostRoutes = [] } = group.facts;
   const oldObstacle = group.obstacles.find((one) => one !== missingSnapshot && reasons.includes(one));

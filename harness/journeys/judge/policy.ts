@@ -271,8 +271,8 @@ function caseOf(difference: StateDifference, comparison: Comparison): Case {
 }
 
 /**
- * A name alone cannot clear a row that the service reads, because it may steer the work.
- * Nor can it clear a second row without a fault, if a repeat skips that row: the work has then run twice.
+ * Whether a table that looks like a log may hold real effects. Its name is not enough if the service reads the table,
+ * or if a trial without a fault adds a row that a plain repeat does not: the work has then run twice.
  */
 function isLogInDoubt({ source }: Role, difference: StateDifference, { group, trial }: Comparison): boolean {
   const { place } = difference.change;

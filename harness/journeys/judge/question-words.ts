@@ -1,4 +1,4 @@
-/** Says in a question what a trial did. The trial's own words cannot change, because they identify it in histories. */
+/** Describes a trial in a question. `trial.words` itself cannot change, as it identifies the trial in histories. */
 
 import { plainRequests } from "../../model/run/key-use.ts";
 import type { RouteTrial } from "../../model/run/route-group.ts";
@@ -33,7 +33,7 @@ function pauseIn({ words, sent }: Described): string | undefined {
   for (const { first, other, moment } of pauses) {
     const [, point] = words.startsWith(first) ? words.split(`${first} with ${other} ${moment} the `) : [];
     if (point === undefined || point.includes(", then ")) continue;
-    // A copy has the name of its original, and then all its differences.
+    // A modified copy of a request is named `ORIGINAL with DIFFERENCES`.
     const isCopy = other.startsWith(`${first} with `);
     const subject = other === "its duplicate" ? "a duplicate" : isCopy ? "a different request to that route" : other;
     return `${first} pauses ${moment} its ${point} while ${subject} runs`;

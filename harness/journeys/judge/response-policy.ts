@@ -104,7 +104,7 @@ function isStoredFailure(context: Case): boolean {
   return isFinal && group.facts.onceBy[group.name] !== "event" && storesOnlyFailure;
 }
 
-/** Whether a question about the stored rows will show if the refusal is true. */
+/** Whether the run asks if an extra row only records a failed attempt. The answer decides if the refusal is true. */
 function asksAboutStatus(context: Case): boolean {
   return context.differences.some(
     (difference) => mayBeEndedTry({ ...context, difference }) && weightOf(difference, context).level === "question",

@@ -17,7 +17,7 @@ import { writesOfRepeat } from "./right-ends.ts";
 import { routeJudge } from "./route-judge.ts";
 import { weighedTrials } from "./weighed-trials.ts";
 
-/** One question for each table, column, call, or route whose role is unclear. A failure there makes it needless. */
+/** One question for each table, column, call, or route with an unclear role, unless a failure proves its harm. */
 export function roleQuestions({ scenarios }: Pick<RunHistory, "scenarios">): readonly Question[] {
   const groups = routeGroupsIn(scenarios);
   const trials = scenarios.filter(hasRoutes).flatMap(sentTrials);
@@ -76,8 +76,8 @@ export function questionReasons(history: RunHistory): readonly string[] {
 }
 
 /**
- * Lists what the route's questions are about. Two runs ask the same only if `name` and `subject` are equal. With
- * `withFailures`, it also lists what has failed, because a question there is no worse.
+ * Lists what the route's questions are about. Two runs ask the same question only if `name` and `subject` are equal.
+ * `withFailures` adds what has failed, because a failure that becomes a question is not a regression.
  */
 export function askedSubjectsOf(
   group: RouteGroup,

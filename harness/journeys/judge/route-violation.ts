@@ -45,7 +45,7 @@ export function factsOfFailure(group: RouteGroup, trial: RouteTrial, assessment:
   const [stranded] = differences.flatMap(
     ({ difference: one }) => (one.side === "extra" && strandedStatusAt(group, trial, one)) || [],
   );
-  // Only the message has these. A finding shows them among its harms and its steps.
+  // These sentences go only into the violation's message. A finding shows the same facts in its harms and steps.
   const recorded = [
     ...(also.length > 0 ? [`Also wrong: ${also.join(", ")}`] : []),
     `Responses: ${[...responses, ...(repeat ? [repeat] : [])].map(statusInWords).join(", ")}${last ? ` (${last})` : ""}`,

@@ -95,8 +95,8 @@ export function undecidedIn(group: RouteGroup): readonly Evidence[] {
 }
 
 /**
- * Lists the undecided cells. `needsTrials` is false if the plain repeat alone shows what is undecided there, and
- * `isOfSnapshot` is true if only an outdated snapshot does.
+ * Lists the undecided cells. `needsTrials` is false if the cell's only open point is a question about the plain repeat.
+ * `isOfSnapshot` is true if an outdated snapshot is the only cause.
  */
 export function openCellsOf(group: RouteGroup) {
   const open = evidenceOf(group).filter(({ state }) => state === "undecided");
@@ -123,7 +123,7 @@ export function snapshotObstacles(group: RouteGroup): readonly string[] {
   return routeObstacles(group).filter((one) => own.includes(one));
 }
 
-/** The first reason of each undecided cell. Those of the snapshot are listed apart, so that they hide no other one. */
+/** The first reason of each undecided cell. Reasons about the snapshot are listed separately, so they hide no other. */
 function firstReasons(group: RouteGroup, isOfSnapshot: true | undefined): readonly string[] {
   const open = undecidedIn(group).filter((one) => one.isOfSnapshot === isOfSnapshot);
   const firsts = SITUATION_IDS.flatMap((situation) => open.find((one) => one.situation === situation)?.reason ?? []);
@@ -151,7 +151,7 @@ const evidenceOf = onceFor((group: RouteGroup): readonly Evidence[] => {
   ].map((one) => unlessOld(one, group));
 });
 
-/** An undecided candidate does not block if its cell does not pass on the merge base either. It still allows no tick. */
+/** If a cell does not pass on the merge base either, an undecided candidate in it neither blocks nor earns a `✓`. */
 function unlessOld(evidence: Evidence, { facts }: RouteGroup): Evidence {
   if (evidence.state !== "undecided" || !facts.oldCells?.includes(evidence.situation)) return evidence;
   return {

@@ -20,7 +20,7 @@ export function selectionReasons(history: RunHistory): readonly string[] {
   ];
 }
 
-/** With `--since`, the repeat or the first pass of an unchanged route might still have selected it. */
+/** With `--since`, an unchanged route that did not finish its repeat or first pass prevents a pass: it might fail. */
 function unfinishedReasons({ selections = [] }: RunHistory): readonly string[] {
   const routes = new Set(selections.flatMap(({ unfinished = [] }) => unfinished));
   const trials = selections.some(({ selection }) => selection.firstPass?.length) ? "first pass" : "repeat";

@@ -28,7 +28,7 @@ export interface WeighedTrial {
   /** The worst harm, if the trial has failed. */
   readonly harm: Harm | undefined;
   readonly wrong: readonly WrongSite[];
-  /** If it has failed, the harm at each site that proves it. Otherwise `doubts` has those that the user must decide. */
+  /** The harm at each wrong site: in `proved` if the trial has failed, and otherwise in `doubts`, as questions. */
   readonly proved: readonly (WrongSite & { readonly harm: Harm })[];
   readonly doubts: WeighedTrial["proved"];
 }

@@ -1,6 +1,6 @@
 /**
- * Finds a second defect beside an old one that has the same name: the same route, kind of trial, and table. It shows in
- * another request, state, statement, or column.
+ * Finds a new defect that an old one on the merge base would hide, because both have the same route, kind of trial, and
+ * table. The new defect differs in its request, starting state, statement, or column.
  */
 import type { RouteGroup } from "../../model/run/route-group.ts";
 import { isSameDisturbance, isSameTrial, type TrialId, trialIdOf } from "../../model/run/trial-id.ts";
@@ -13,7 +13,7 @@ interface Outcome {
   readonly id: TrialId;
   readonly isWrong: boolean;
   readonly isConfirmed: boolean;
-  /** The wrong columns. A burst harms other ones in each run, so it lists none. */
+  /** The wrong columns. Empty for a burst, because its wrong columns vary from run to run. */
   readonly columns: readonly string[];
 }
 
@@ -26,7 +26,7 @@ export function isWorseThanBase(
   const changes = ofBase.flatMap(({ trials }) => trials.flatMap(({ end }) => end.changes));
   const written = changes.filter(({ place }) => place === placeOfWrong(wrong));
   const before = outcomesOf(ofBase, wrong);
-  // Without this harm on the base, only a renamed table can make the defect old.
+  // If the base lacks this harm, there is nothing to compare. The defect is then old only if its table was renamed.
   if (!before.some(({ isWrong }) => isWrong)) return false;
   const now = outcomesOf(ofBranch, wrong).filter(
     ({ id, isWrong, isConfirmed }) => id.name === trial && isWrong && isConfirmed,
@@ -35,7 +35,7 @@ export function isWorseThanBase(
   return now.some((one) => wasRight(one, now, before)) || hasNewColumn(now, before, columns);
 }
 
-/** If a statement has only moved, the base is wrong at as many others. */
+/** Whether this trial passed on the base. The branch must also fail at more statements, or one has only moved. */
 function wasRight({ id }: Outcome, now: readonly Outcome[], before: readonly Outcome[]): boolean {
   const same = before.filter((one) => isSameTrial(one.id, id));
   const countIn = (all: readonly Outcome[]): number =>
@@ -43,7 +43,7 @@ function wasRight({ id }: Outcome, now: readonly Outcome[], before: readonly Out
   return same.length > 0 && same.every(({ isWrong }) => !isWrong) && countIn(now) > countIn(before);
 }
 
-/** A column that the base lacks, and that only replaces a wrong one, has been renamed. */
+/** Whether the branch has a new wrong column. One that the base lacks and that replaces a wrong one is a rename. */
 function hasNewColumn(now: readonly Outcome[], before: readonly Outcome[], ofBase: readonly string[]): boolean {
   const columnsIn = (all: readonly Outcome[]) => [...new Set(all.flatMap(({ columns }) => columns))];
   const [wrong, old] = [columnsIn(now), columnsIn(before)];

@@ -80,9 +80,9 @@ export class Findings {
     return this.#failuresLike(trial).length > 0;
   }
 
-  /** Whether this very trial has failed, with all that is `wrong` now. */
+  /** Whether this same trial has already failed with every label in `wrong`. */
   hasFailedAs(trial: NamedPlan, wrong: readonly string[]): boolean {
-    // All failures here are of one request.
+    // All these failures belong to one request, so the id needs no request name.
     const idOf = ({ identity, plan }: NamedPlan) => trialIdOf("", identity, plan.story);
     const same = this.#failures.filter((one) => isSameTrial(idOf(one), idOf(trial)));
     return wrong.every((label) => same.some((one) => one.wrong.includes(label)));

@@ -32,7 +32,7 @@ export class Plays {
     this.#setting = setting;
   }
 
-  /** Whether the service forgets its objects in each play, so that a later checkpoint is not the whole later state. */
+  /** Whether each play discards the service's in-memory objects. A later checkpoint then lacks part of the state. */
   get losesMemory(): boolean {
     return this.restoring.restarts === true || this.restoring.aliases === "objects";
   }
@@ -41,7 +41,7 @@ export class Plays {
     return this.restartCount >= SLOW.restarts && this.#restartsMs > SLOW.ms;
   }
 
-  /** Whether the route is an installer or a sign-in that needs slow restarts, which it is not worth. */
+  /** Whether the route is an installer or a sign-in that needs slow restarts. Such a route is not worth that time. */
   get isCostly(): boolean {
     return this.isInstallerOrSignIn && this.hasSlowRestarts;
   }

@@ -57,7 +57,7 @@ export class RouteRequests extends Map<string, FixedRequest> {
     return [...routes].filter((route) => route !== this.main.route);
   }
 
-  /** The name `wanted`, with a number if a request that `fits` does not accept has that name. */
+  /** Returns `wanted`, or `wanted (2)` and so on if that name is taken. A name is reused if its request `fits`. */
   freeName(wanted: string, fits?: (known: FixedRequest) => boolean): string {
     for (let number = 1; ; number += 1) {
       const name = number === 1 ? wanted : `${wanted} (${number})`;

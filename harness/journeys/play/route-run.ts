@@ -346,8 +346,8 @@ export class RouteRun {
   }
 
   /**
-   * Whether this result would fail CI even if the similar ones do not: the file of known failures lacks it, or the merge
-   * base may.
+   * Whether this result could fail CI although similar failures do not, because it is not among the known failures, or
+   * may be absent on the merge base.
    */
   #failsGate(trial: NamedPlan, review: TrialReview): boolean {
     const { trialWatch } = this.setting.service;

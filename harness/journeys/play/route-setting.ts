@@ -1,4 +1,4 @@
-/** The parts with which one route is played in one environment. A `JourneyRoute` has each of them by its name. */
+/** The components that play one route in one environment. A `JourneyRoute` has them under the same names. */
 
 import type { JourneyContext } from "../journey-context.ts";
 import { BaselineBreaches } from "./baselines/baseline-breaches.ts";

@@ -123,9 +123,9 @@ function usesToSplit(uses: readonly Use[], { kept, allowed }: SavedNames): reado
 }
 
 /**
- * Whether words such as `save` and `load` in `/json?func=…` select different handlers. Without any help from a name,
- * two of them must each have a write of their own. In a body or a path, they must also share no statement on the tables
- * that they write, because two branches of one handler do.
+ * Whether words such as `save` and `load` in `/json?func=…` select different handlers. If no name suggests that, two
+ * words must each cause a write that the other does not. Words in a body or a path must also share no statement on the
+ * tables that they write, because shared statements suggest two branches of one handler.
  */
 function selectsHandlers(uses: readonly Use[]): boolean {
   const isUsualSlot = uses.every(({ hint }) => hint === "slot");

@@ -87,7 +87,7 @@ function guessedEvidence({ request, outcome, before }: Exchange, route: string):
     fields.some(([name]) => /id$|reference/.test(name));
   const inHeader = header(KEY);
   const inField = fields.find(([name, value]) => KEY.test(name) && value)?.[1];
-  // A client may sign its requests too.
+  // A signature alone does not prove a webhook, because ordinary clients may sign their requests too.
   const isShown = event !== undefined || (isSigned && (hasType || EVENT_ROUTE.test(route)));
   const isEvent = isShown || isSigned || isAtHook;
   const onceBy = inHeader ? "header" : isEvent ? "event" : inField ? "field" : undefined;

@@ -70,7 +70,7 @@ export interface Exchanged {
   readonly settled: Checkpoint;
   /** Whether a timer of the service fired before the response. It may have written too. */
   readonly hasMetTimer?: boolean;
-  /** The longest silence before a step of its background work. */
+  /** The longest idle gap before a step of the request's background work. */
   readonly gapMs?: number;
   /** The request's writing statements and calls, joined into a fingerprint of its code path. */
   readonly way: string;
@@ -295,7 +295,7 @@ export function withCheckpoints(
   };
 }
 
-/** The silence after which a replay of the request has done all of its background work. */
+/** How long the service must be idle after this request is sent again, for its background work to count as done. */
 export function quietMsOf({ gapMs = 0 }: Exchanged): number {
   return gapMs < PAUSES_MS.short ? PAUSES_MS.short : gapMs + PAUSES_MS.short;
 }

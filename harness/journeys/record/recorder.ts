@@ -81,8 +81,8 @@ export class Recorder implements AsyncDisposable {
   }
 
   /**
-   * The control for the header `Host`. It names the recorder, so that links in responses lead back here. If the service
-   * refuses a health check with that header, and not with its own address, then all requests get its own address.
+   * Checks that the service accepts the recorder's address in `Host`, which makes links in responses lead back here. If
+   * it refuses a health check with that address but not with its own, all requests get its own address instead.
    */
   async checkHost(ready = "GET /"): Promise<void> {
     const [method = "", path = ""] = ready.split(" ");

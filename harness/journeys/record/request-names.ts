@@ -39,7 +39,7 @@ export function withNames<One extends Exchange & Pick<Exchanged, "outcome" | "st
     ...names,
     ...named.flatMap(({ route, formerRoute }) => (names.includes(plainRoute(formerRoute)) ? plainRoute(route) : [])),
   ];
-  // A line of the snapshot with several values has seen each of its handlers, and guards them.
+  // A snapshot line with several values already checks each handler of its route, so that route is not split.
   const allowed = [
     ...Object.keys(file.routes ?? {}).filter((route) => file.routes?.[route] === "allowed"),
     ...Object.keys(file.accepted ?? {}).filter((route) => file.saved?.[route]?.length === 1),

@@ -1,6 +1,6 @@
 /**
- * Checks that the recorder has paused long enough. A write that comes after its pause is recorded as the work of a later
- * request. No baseline then has it, so trials would take it for the write of a timer, and miss that a repeat doubles it.
+ * Checks that the recorder waited long enough after each response. A later write is attributed to a later request. No
+ * baseline then has that write, so trials would attribute it to a timer, and miss that a repeat duplicates it.
  */
 
 import { firstOfEach } from "../../core/grouped.ts";

@@ -34,7 +34,7 @@ const ENVIRONMENT_LOST: Verdict = {
     "have caused what looks like a violation",
 };
 
-/** Keeps of the verdict `found` what neither the test environment may have caused, nor a documented limit covers. */
+/** Builds a check from `found`, without the violations that the environment may have caused or a known limit covers. */
 export function standingCheck(invariant: Invariant, history: History, found: Verdict, run: RunHistory): Check {
   const { lostAt, failedRestarts = [] } = run;
   const level = history.contract.levels[invariant.id] ?? invariant.level;

@@ -1,4 +1,4 @@
-/** Why a run is inconclusive if it did not test what it should, whichever engine ran it. */
+/** The reasons, shared by both engines, why a run that did not test everything it should is inconclusive. */
 
 import { counted } from "../../core/counted.ts";
 import type { RunHistory } from "../run/history.ts";

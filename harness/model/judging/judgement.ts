@@ -101,7 +101,7 @@ export function judgementOf(
   };
 }
 
-/** Tells the verdict channel the run's own verdict. */
+/** Publishes the run's verdict on the diagnostics channel that Idemproof's own tests read, and returns it. */
 export function announced(judgement: Judgement): Judgement {
   const violated = judgement.invariants.filter((one) => one.result === "fail").map(({ invariant }) => invariant.id);
   const isInconclusive =

@@ -1,4 +1,4 @@
-/** What both judges do with their questions to the user. */
+/** Functions that both judges use for their questions to the user. */
 
 import { grouped } from "../../core/grouped.ts";
 import type { Question } from "../run/footprint.ts";
@@ -6,7 +6,7 @@ import { routeAt } from "../run/outbound.ts";
 import { isMail, placeInWords } from "../run/plain-places.ts";
 import { HARM_IDS } from "../target/harm.ts";
 
-/** Makes one question of those with the same name. */
+/** Merges the questions that have the same name. */
 export function joinedQuestions(questions: readonly Question[]): readonly Question[] {
   return [...grouped(questions, ({ name }) => name).values()].map((same) => ({
     ...same[0],

@@ -460,7 +460,7 @@ export type Event =
   | { readonly type: "dealt"; readonly at: Micros; readonly deal: RouteDeal }
   /** The routes that `--since` has selected. A later event for the same journey replaces an earlier one. */
   | ({ readonly type: "selected"; readonly at: Micros } & JourneySelection)
-  /** With `--against`: what the merge base has too. Follows the end of the run. */
+  /** With `--against`: the findings that the merge base has too. Follows the end of the run. */
   | { readonly type: "compared"; readonly at: Micros; readonly against: BaseComparison }
   /** The service's routes, written after the last journey is recorded. A later event replaces an earlier one. */
   | { readonly type: "routes"; readonly at: Micros; readonly list: RouteList }

@@ -247,13 +247,13 @@ export interface RunHistory {
   readonly experiments?: { readonly trials: RunHistory; readonly results: readonly Minimised[] };
   /** The scripts that the run has tried for its failures. Absent if there were none. */
   readonly scripts?: readonly ScriptTry[];
-  /** The code that its failures and questions point to. */
+  /** The source excerpts that the run's failures and questions point to. */
   readonly code?: readonly SourceExcerpt[] | undefined;
   /** How a shard has divided the routes of each journey. Absent without shards, and in older histories. */
   readonly deals?: readonly RouteDeal[];
   /** The routes that `--since` has selected in each journey. It is absent without that option. */
   readonly selections?: readonly JourneySelection[];
-  /** What the merge base has too. Present only if `--against` has started it. */
+  /** The findings that the merge base has too. Present only if `--against` has run the base. */
   readonly against?: BaseComparison | undefined;
   /**
    * The service's routes that write data. Present only if the run tests all routes of its journeys, and not a subset.

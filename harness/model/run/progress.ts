@@ -2,7 +2,7 @@
 export interface CellCount {
   readonly done: number;
   readonly left: number;
-  /** The routes, and those of them that have no cell left. Users see only this count. */
+  /** How many routes there are, and how many have finished all their cells. Users see only this count. */
   readonly routes: { readonly done: number; readonly all: number };
   /** An estimate of the remaining time. 0 or absent if there is none yet. */
   readonly leftMs?: number;

@@ -14,7 +14,7 @@ export interface StoredEdit {
   /**
    * How far the edit moves each stored number from its recorded value, where 0 means no change. The experiment that
    * searches for limits defines the unit. A key names the number, such as `falling products.stock` or `rows of seats`.
-   * The code calls these offsets, but the key is stored.
+   * Other code calls these offsets. This field keeps its name because it is stored in files.
    */
   readonly positions: Readonly<Record<string, number>>;
   /** Describes the edit for the report, such as `with products.stock set to 2`. */

@@ -36,7 +36,7 @@ export interface SavedFailures {
   readonly failures: readonly (readonly SavedTrial[])[];
   /** The routes that broke their contract. They get the checks that `scenarios` selects. */
   readonly checkedRoutes: readonly string[];
-  /** For `--against`: routes that get their repeat, and all trials of these scorecard cells. */
+  /** For `--against`: the routes to test. Each gets its repeat, and all trials of the listed scorecard cells. */
   readonly cells?: readonly { readonly route: string; readonly situations: readonly SituationId[] }[];
   /** The journeys that have any of these routes. */
   readonly journeys: readonly string[];

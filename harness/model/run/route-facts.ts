@@ -119,7 +119,7 @@ export interface RouteFacts {
   readonly isUnsaved?: true;
   /** With `--against`: the route's undecided cells that do not pass on the merge base either. Never stored. */
   readonly oldCells?: readonly SituationId[];
-  /** With `--against`: an obstacle that the base has too. It does not block, but it allows no tick. Never stored. */
+  /** With `--against`: an obstacle that the base has too. It does not block, but prevents a `✓`. Never stored. */
   readonly oldObstacle?: string;
   /** The routes that the test never called. Only older histories have this, on the first route of a journey. */
   readonly unreached?: readonly string[];
@@ -269,7 +269,7 @@ export interface TrialEnd {
   readonly situation?: SituationId;
   /** The id of the scorecard entry (`Candidate`) that this trial tests. Absent in older histories. */
   readonly candidate?: string;
-  /** The trial's first state, for its `TrialId`. Unlike `story`, it never names a recording. Absent in older histories. */
+  /** The starting state, for the `TrialId`. Unlike `story`, it never names a recording. Absent in older histories. */
   readonly start?: string;
   /** The responses in the order of their arrival. */
   readonly responses: readonly ReadResponse[];

@@ -11,7 +11,7 @@ const crashSchema = z.strictObject({
 /** `request` is the operation, or the request of a journey, that ran last. */
 export type ServiceCrash = z.output<typeof crashSchema> & { readonly request?: string | undefined };
 
-/** Stands for all crashes with the same error. The log is that of the first. */
+/** One entry for all crashes with the same error. It has the log of the first crash. */
 export const reportedCrash = crashSchema.extend({
   count: z.int(),
   routes: z.array(z.string()).describe("The routes that were being tested"),

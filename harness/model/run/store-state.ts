@@ -53,7 +53,7 @@ export interface GuessedReply {
 export interface StoreState {
   /** The tables, by the names that reports and `tables.ignore` use. A missing table is empty. */
   readonly tables: ReadonlyMap<string, TableState>;
-  /** The next value of each sequence or automatic id. That of a falling sequence is negated, so that all counters rise. */
+  /** The next value of each sequence or automatic id. A descending sequence is negated, so that all counters rise. */
   readonly counters: ReadonlyMap<string, bigint>;
   /**
    * Maps a name in `counters` to the table whose primary keys that counter issues. Idemproof raises these counters to

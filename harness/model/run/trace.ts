@@ -71,7 +71,7 @@ export interface TracedStatement extends Step {
   readonly hasFailed?: true;
   /** The statement's values include the idempotency key of a request. */
   readonly hasKey?: true;
-  /** The read asks for the values of a row that its trial has inserted. */
+  /** The read's `where` clause matches the values of a row that this trial inserts. */
   readonly seeksNewRow?: true;
   /** The scheduler saw the statement wait for a lock. */
   readonly hasWaited?: true;

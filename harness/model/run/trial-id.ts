@@ -1,4 +1,4 @@
-/** The id of a trial, as data. It is equal in each run of one test, also on another version of the service. */
+/** Identifies a trial. The id is the same in every run of one test, even on another version of the service. */
 import type { TrialIdentity } from "./trial-identity.ts";
 
 export interface TrialId extends Pick<TrialIdentity, "family" | "name" | "nth"> {

@@ -25,8 +25,8 @@ export interface TrialPlan {
   /** How the events are modified. Default: `plain`. */
   readonly variant?: Variant;
   /**
-   * The name of the initial state, or of a flow such as a renewal. Only trials with the same one are compared.
-   * The key is stored in histories, so it keeps its older name.
+   * The name of the initial state, or of a flow such as a renewal. Only trials with the same one are compared. Other
+   * code calls it `initialState`. This field keeps its name because it is stored in histories.
    */
   readonly story?: string;
   /** An event from the setup that is not delivered until a step of the trial sends it. */
@@ -217,7 +217,7 @@ export interface AfterRepeats {
   readonly objects?: number;
   /**
    * The trial does not test a limit, such as the last seat. If absent, the starting state leaves room for exactly one
-   * more request. The code calls this headroom, but the key is stored.
+   * more request. Other code calls this headroom. This field keeps its name because it is stored in files.
    */
   readonly hasRoom?: true;
 }

@@ -12,7 +12,7 @@ export type WorkerMessage =
   | { readonly type: "count"; readonly count: CellCount }
   | { readonly type: "failure"; readonly group: RouteGroup }
   | {
-      /** The last message. A worker that exits without it is lost. */
+      /** The last message. A worker that exits without sending it counts as lost. */
       readonly type: "end";
       /** Why the worker has not finished its trials. */
       readonly error?: string;

@@ -1,4 +1,4 @@
-/** Finds the repeats that still have no second effect, but tell the client something else than in the snapshot. */
+/** Finds the repeats that still have no second effect, but whose response differs from the one in the snapshot. */
 
 import { effectOfSaved, SAME_STATUS, type SavedRepeat } from "./journeys.ts";
 
@@ -28,7 +28,7 @@ export function changedRepeats(
   return now.map((_, at) => (open.has(at) ? lost.shift() : undefined));
 }
 
-/** A repeat that now runs again fails instead. */
+/** Whether to ask the user about this change. A repeat that now runs again is a failure, and not a question. */
 function raisesQuestion(was: SavedRepeat, now: SavedRepeat): boolean {
   if (now === was || now === "runs-again") return false;
   if (was === "refused") return now !== "server-error";

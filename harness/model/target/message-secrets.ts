@@ -43,7 +43,7 @@ interface Search {
   readonly short: ShortSecret[];
 }
 
-/** Matches the API keys of well-known providers, and anything that may be a JWT, which is wider than `JWT`. */
+/** Matches the API keys of well-known providers, and possible JWTs. It accepts more of those than the pattern `JWT`. */
 export const SECRET_SHAPE =
   /(?<![\w-])eyJ[\w-]+\.[\w-]+\.[\w-]*|\b(?:[sr]k_(?:live|test)|whsec|gh[opsur]|github_pat|glpat|xox[abpr]|shp(?:at|ss)|sk-(?:proj|ant))[_-][\w-]{8,}|\b(?:A[KS]IA[A-Z\d]{16}|AIza[\w-]{35}|SG\.[\w-]{16,}\.[\w-]{16,})/g;
 /**

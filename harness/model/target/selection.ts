@@ -71,7 +71,7 @@ export interface Coverage {
   readonly packages: ReadonlySet<string>;
   /** The files that a loader, such as `tsx`, compiled without a source map. */
   readonly unmappedFiles: ReadonlySet<string>;
-  /** The replicas and workers that ran none of the project's files, and all replicas if none ran one for a request. */
+  /** The replicas and workers that ran no project file. Lists all replicas if no request ran a project file. */
   readonly silentProcesses: readonly string[];
 }
 

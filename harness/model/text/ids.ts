@@ -6,7 +6,7 @@ export const UUID = "[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12}";
 export const UUID_CHARACTERS = 36;
 /** Matches a UUID or a hexadecimal hash. */
 export const RANDOM_ID = new RegExp(String.raw`${UUID}|(?=\d*[a-f])[\da-f]{20,}`, "gi");
-/** A recorded value that is renewed like an id: one long word with a digit. */
+/** Matches one long word with a digit. Such a recorded value is treated as an id, and replaced by a fresh one. */
 export const RANDOM_WORD = /^(?!\d{4}-\d\d-\d\d)(?=.*\d)[\w.:-]{16,}$/;
 /** One word with a digit or of great length, which is neither a date nor a decimal or small number. */
 export const CLIENT_MADE_ID = /^(?!\d{4}-\d\d-\d\d|[\d.-]{0,8}$|\d+\.\d+$|\w+:\/\/)(?=.*\d|.{16})[\w.:/+=|#-]{4,255}$/;

@@ -3,12 +3,12 @@ import { onceForText } from "../../core/once-for.ts";
 import { snakeCased } from "../../core/snake-cased.ts";
 
 export const PASSWORD_FIELD = /passw|passphrase|^(pwd|pass)$/i;
-/** Narrower than `PASSWORD_FIELD`, to tell that a row or a request is about an account. A `pass` may be a ticket. */
+/** Shows that a row or a request is about an account. Narrower than `PASSWORD_FIELD`, as a `pass` may be a ticket. */
 export const NAMES_PASSWORD = /passw/i;
 /** The name of a field, a header, or a cookie that holds a token against cross-site request forgery. */
 export const CSRF_NAME = /([cx]srf|authenticity|requestverification|forgery)[\w-]*token$|[cx]srf$|^_token$/i;
 export const SESSION_COOKIE = /sess|sid|auth|token|jwt|remember|[cx]srf/i;
-/** Narrower than `SESSION_COOKIE`, for operations, whose judge cannot compare a value that is redacted. */
+/** Used for operations. Narrower than `SESSION_COOKIE`, because their judge cannot compare redacted values. */
 export const LOGIN_COOKIE = /sess|sid$|auth|token|jwt|[cx]srf/i;
 /** A secret field in the request or the response of a login. */
 export const LOGIN_SECRET = /(token|secret|password|assertion|key)$/i;
@@ -24,7 +24,7 @@ export const SECRET_VARIABLE = /(pass(word|wd|phrase)?|pwd?|secret|token|salt|pe
 export const LIKELY_SECRET_VARIABLE = /key|token|pass|auth|sign|hmac|hash|salt|cred|private|licen[cs]e|cookie|seed/;
 /** A variable of a Compose service whose value is redacted in its logs. */
 export const SECRET_OF_CONTAINER = /PASS|SECRET|TOKEN|KEY$/i;
-/** A key of the target file whose value no error message shows. */
+/** Matches the keys of the target file whose values are hidden in error messages. */
 export const SECRET_SETTING = /^(headers|authorization|cookie|(.*_)?(secret|password))$/i;
 
 /**

@@ -3,7 +3,7 @@
 /** Matches the clause with which a query locks the rows that it reads. */
 export const ROW_LOCK = /\bfor (no key |key )?(update|share)\b|\block in share mode\b/;
 
-/** Whether it is a query, a change, or a call in SQL. False for a Redis command. */
+/** Whether the statement reads or changes data, or calls a procedure, in SQL. False for a Redis command. */
 export function isDataStatement(text: string): boolean {
   return /^\(?(select|with|insert|update|delete|merge|replace|call)\b/.test(text);
 }

@@ -75,12 +75,15 @@ function isHarmless(seen: Seen, check: StaleCheck): boolean {
   if (write === undefined || !write.step.text.startsWith("update")) return false;
   // An optimistic lock has accepted the write, so its row had not changed.
   if (/\bwhere\b.*(version|revision) ?= ?[$?]/.test(write.step.text)) return true;
-  // If other code has read the row again, the first read may still have decided whether to write.
+  // A second read only helps if the same code sent it. Otherwise the write may still depend on the stale read.
   const again = rereadOf(seen, check);
   return again !== undefined && String(again.step.source?.map(lineText)) === String(read.step.source?.map(lineText));
 }
 
-/** The request has read the row again, and both changes have lasted. So another check may have let it through. */
+/**
+ * Finds the same read again, after the rival's commit and before the write, if both requests' updates took effect. The
+ * request then saw fresh data, so the defect may be in another check.
+ */
 function rereadOf({ statements, wrong }: Seen, { read, missed, write }: StaleCheck): Statement | undefined {
   if (write === undefined || !write.step.text.startsWith("update") || isIncrement(write)) return undefined;
   if (!wrong.some((one) => one.side === "other" && isSurplus(one) && isAt(write, [one.change.place]))) return undefined;

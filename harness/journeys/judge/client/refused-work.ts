@@ -11,7 +11,7 @@ import { amountSentBy, movesAmount, quantitiesIn } from "../roles/quantities.ts"
 import { isCounted, isRecord } from "../roles/roles.ts";
 import type { ClientView } from "./operation.ts";
 
-/** The owner lists other such calls in `undoes`. */
+/** Matches calls that undo a payment. The owner can list more of them in the setting `undoes`. */
 const UNDOES = /refund|void|cancel|revers/i;
 
 export function workAfterRefusal(group: RouteGroup, trial: RouteTrial): ClientView["stays"] {

@@ -19,7 +19,7 @@ export function saysFailed({ cells }: Pick<StateChange, "cells">): boolean {
   return Object.values(cells).some((value) => FAILED.test(value ?? ""));
 }
 
-/** Also knows the owner's own words for that. */
+/** Like `saysFailed`, but also accepts the values that the target file lists in `failedStates`. */
 export function isMarkedFailed(group: RouteGroup, change: StateChange): boolean {
   return saysFailed(change) || hasListedState(group, change);
 }

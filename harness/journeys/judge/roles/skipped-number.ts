@@ -44,7 +44,7 @@ export function skippedNumberIn({
   return pair && ([pair.counter, pair.copy.site] as const);
 }
 
-/** A counter holds the last number or the next one. */
+/** Whether a new row got its number from this counter, which holds either the last number or the next one. */
 function isCopyOf({ change, number }: Cell, copy: Cell): boolean {
   return copy.change.kind === "insert" && copy.change !== change && [number, number - 1].includes(copy.number);
 }

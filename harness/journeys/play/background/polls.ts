@@ -66,9 +66,9 @@ export class Polls {
    * does not count as polling, unless it reads a queue.
    */
   skipsSlowOnes = false;
-  /** When polling timers were last brought forward. A gap around that moment does not show an interval. */
+  /** When polls were last fired early. A gap between polls that spans this moment is not their real interval. */
   firedAt = -Infinity;
-  /** When the service last sent a statement that is no known poll. */
+  /** When the service last sent a statement that is not a known poll. */
   unknownAt = -Infinity;
   views: readonly string[] = [];
   readonly #polls = new Map<string, Poll>();
@@ -128,7 +128,10 @@ export class Polls {
     return [...this.#polls].flatMap(([name, { tables }]) => (this.isQuick(name) && comparesValues(name) ? tables : []));
   }
 
-  /** Whether a row in these tables may become due for a poll. A view, a function, or a script may hide the comparison. */
+  /**
+   * Whether a poll may find a row of these tables later, because it compares them with the time. True for any table if
+   * a poll uses a view, a function, or a script, which may hide that comparison.
+   */
   mayFindLater(tables: readonly string[]): boolean {
     if (tables.length === 0) return false;
     if ([ANY_TABLE, ...this.views].some((table) => this.reads(table))) return true;

@@ -21,7 +21,7 @@ export async function learnSlowPolls({ target, plays }: { target: RestorableTarg
   await plays.begin(sequenceTrial("clean", []));
   const from = performance.now();
   await target.waits.pass(PERIOD_MS);
-  // A statement is a poll when it has come twice with the same result. Its first turn may have found work.
+  // A statement counts as a poll after two runs with the same result. Its first run may differ, so allow for three.
   const hasNoCandidate = (): boolean => target.polls.unknownAt < Math.max(from, performance.now() - PERIOD_MS);
   await until(() => target.service.signal.aborted || hasNoCandidate(), 2 * PERIOD_MS, LOOK_EVERY_MS);
 }

@@ -56,7 +56,7 @@ export class BaselineBreaches {
   }
 
   async rulesFor(plan: TrialPlan, base: Checkpoint): Promise<PlayRules | undefined> {
-    // Without its webhook, the work of a request has not ended.
+    // Skip the rules if the trial drops a webhook, because the request's work is then unfinished.
     const rules = plan.bound?.kind === "lostWebhook" ? undefined : await PlayRules.from(this.#setting.service, base);
     if (rules === undefined) return undefined;
     this.noteOrigin(plan);
@@ -65,7 +65,7 @@ export class BaselineBreaches {
     return rules;
   }
 
-  /** Notes the `rules` that a baseline had broken at its latest look. */
+  /** Records the `rules` that a baseline had broken when its state was last read. */
   note(play: Play): void {
     const { main } = this.#setting.requests;
     if (play.rules === undefined) return;

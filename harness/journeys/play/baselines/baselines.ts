@@ -46,7 +46,7 @@ export interface BaselineSetting extends StartSetting {
 }
 
 export class Baselines {
-  /** Keeps polls out of a baseline until its last response. A job that met a request by chance would put their race into it. */
+  /** Pauses polls in a baseline until its last response. Otherwise a job could race with a request by chance. */
   delaysPolls = false;
   /** The longest polling interval to wait for by default. Slower polls found no work during the recording. */
   #jobPeriodMs: number;
@@ -60,7 +60,7 @@ export class Baselines {
     this.#jobPeriodMs = setting.target.polls.jobPeriodMs;
   }
 
-  /** Takes over the baselines of the same request in the environment that this one is a clone of. */
+  /** Copies the baselines of the same request from the environment that this one was cloned from. */
   takeOver(theirs: Baselines): void {
     const { name } = this.#setting;
     this.#jobPeriodMs = Math.max(this.#jobPeriodMs, theirs.#jobPeriodMs);
@@ -89,7 +89,7 @@ export class Baselines {
     const id = idOf(sequence, story, options);
     const known = this.#played.get(id);
     if (known !== undefined) return known;
-    // Baselines with options follow a trial that looks wrong. So no failure rests on those of another environment alone.
+    // Options are used after a trial looks wrong. Run those baselines here, so a failure never rests only on copies.
     if (Object.keys(options).length > 0) return this.#play(sequence, story, options);
     const premises = {
       id: JSON.stringify([id, plays.restoring, this.delaysPolls]),
@@ -113,7 +113,7 @@ export class Baselines {
     const { delaysJobAt, isPatient } = options;
     const isDelayed = delaysJobAt !== undefined || (this.delaysPolls && !isPatient && new Set(sequence).size > 1);
     const work = (one: Play) => {
-      // A confirmation is compared with this baseline, so both wait alike.
+      // A confirmation run waits in real time, so the baseline that it is compared with must do so too.
       target.gate.keepsRealTime = isPatient === true;
       return isDelayed
         ? sendBeforeJob(one, sequence, { at: delaysJobAt })

@@ -77,7 +77,7 @@ export class ControlRuns {
     if ((await this.passes()) || (await recover?.())) return;
     const expired = expiredTokenIn(requests.main.request);
     if (expired !== undefined) throw new ControlLost(expired);
-    // Aliases for objects would cost the route its late repeats, which one restart does not.
+    // Try aliases only for customers. With aliases for objects the route would lose its late repeats, so restart then.
     const mayBeCached =
       !plays.restoring.aliases && target.aliases.levelsFor(requests.main.request).includes("customers");
     if (mayBeCached && (await this.passes({ aliases: "customers" }))) {

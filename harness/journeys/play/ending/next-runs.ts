@@ -1,8 +1,9 @@
 /**
- * Gives unfinished work to the next run of a timed job. Ageing moves no timer in the service's memory, so this fires them.
+ * Lets the next run of a timed job finish the work that a trial has left. Backdating rows does not advance the timers
+ * in the service's memory, so this file fires them.
  *
- * Take a sweeper that skips a locked hold. Its next run expires that hold, so nothing is lost. But a job may also erase
- * the evidence of a loss, as by expiring a broken order. So a run counts only if the trial then ends like a baseline.
+ * For example, a sweeper skips a locked hold. Its next run expires that hold, so nothing is lost. But a job may also
+ * hide a loss, such as by expiring a broken order. So a run counts only if the trial then ends like a baseline.
  */
 
 import type { TrialReview } from "../../../model/run/route-facts.ts";
@@ -15,7 +16,7 @@ import { type Ending, isWrong } from "./ending.ts";
 import type { Retries } from "./retrying.ts";
 import { settledReview } from "./settling.ts";
 
-/** What a job has skipped in a race is due already. Ageing first would give that job other work too. */
+/** Reruns the jobs of a race before any backdating: rows that they skipped are due, and backdating would add more. */
 export async function runRacedJobsAgain(ending: Ending, last: TrialReview): Promise<TrialReview> {
   const { end, setting, trial } = ending.play;
   if (trial.plan.kind === "fault" || last.hasSurplus) return last;
@@ -23,7 +24,7 @@ export async function runRacedJobsAgain(ending: Ending, last: TrialReview): Prom
   return tryJobs(ending, [...new Set(jobs.filter(({ kind }) => kind !== "polls"))], last);
 }
 
-/** Runs the jobs on the aged rows. A client that retries waits only for timers that are known to be due by then. */
+/** Runs the jobs on the backdated rows. If a client still retries, runs only those whose interval has passed. */
 export async function fireDueTimers(ending: Ending, retries: Retries, last: TrialReview): Promise<TrialReview> {
   const { end, open, trial } = ending.play;
   const { agedMs } = end;
@@ -35,7 +36,7 @@ export async function fireDueTimers(ending: Ending, retries: Retries, last: Tria
   return hasWorked ? retries.again(await settledReview(ending)) : last;
 }
 
-/** The timed jobs that may read what the trial has written. No proxy sees which tables of SQLite a job uses. */
+/** The timed jobs that may read the trial's writes. Includes jobs with unknown tables, as no proxy sees SQLite. */
 export function jobsOnRowsOf({ rows, target }: Play): readonly TimedJob[] {
   const written = [ANY_TABLE, ...rows.map(({ place }) => baseNameOf(place))];
   return [...target.jobClock.recurring.values()].flatMap(({ job, tables }) =>

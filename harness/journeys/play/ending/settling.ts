@@ -26,7 +26,7 @@ export async function settledReview({ play, review }: Ending, leastMs = 0): Prom
     await play.look();
     last = review();
     if (isSettled || last.level === "right") return true;
-    // Ageing has held the timers, but a slow poll or the owner's `work.comesBackMs` needs them to run.
+    // Backdating has paused the timers. Release them if a slow poll or `work.comesBackMs` needs them to run.
     if (isHeldByAge && awaitsTimer()) jobClock.hold(undefined);
     return false;
   };

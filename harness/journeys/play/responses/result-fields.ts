@@ -97,7 +97,7 @@ export class ResultFields {
     this.all = results.sort((one, other) => Number(!one.idIn) - Number(!other.idIn));
   }
 
-  /** Lists the fields of a response whose id names no row of `now`, although it does in a baseline. */
+  /** Lists the response fields whose id matches a stored row in a baseline, but no row in `now`. */
   unstoredIn(outcome: Outcome, now: Checkpoint): readonly string[] {
     const [values, tables] = [valuesOf(outcome), tablesIn(now)];
     return this.all.flatMap(({ field, idIn }) => {

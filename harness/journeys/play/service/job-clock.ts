@@ -42,7 +42,7 @@ export class JobClock {
   #held: Checkpoint["waitingJobs"];
   #lastWoken: LongTimer | undefined;
   readonly #awake = new Set<LongTimer>();
-  /** The timers that `stopTimers` has waited for in vain, as for a loop that an error has ended. */
+  /** The timers that were not set again while `stopTimers` waited, for example because an error ended their loop. */
   #lost: readonly string[] = [];
 
   constructor(running: () => RunningTarget, gate: Gate, polls: Polls) {
@@ -73,7 +73,7 @@ export class JobClock {
     setTimeout(() => this.#gate.heldPolls === held && this.#gate.releasePolls(), POLLS_HELD_MS_MAX).unref();
   }
 
-  /** Call this before stored times move back. No known timer then fires by itself until the next restore. */
+  /** Call this before backdating stored times. It keeps all known timers from firing until the next restore. */
   async holdTimers(): Promise<void> {
     const timers = [...this.recurring.values()].flatMap(({ job }) => (job.kind === "timer" ? job : []));
     if (this.#held !== undefined || timers.length === 0) return;
@@ -82,8 +82,8 @@ export class JobClock {
   }
 
   /**
-   * Holds the timers of these jobs, and waits until each is set. A run that has begun earlier, or with its process, may
-   * not have sent a statement yet. It must end before the rows become due.
+   * Keeps the timers of these jobs from firing, and waits until each is set again, which shows that its job has ended.
+   * A job that began earlier, or at startup, may not have sent a statement yet. It must end before the rows become due.
    */
   async stopTimers(jobs: readonly TimedJob[] = []): Promise<void> {
     if (jobs.length === 0) return;

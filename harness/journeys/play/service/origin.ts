@@ -17,7 +17,7 @@ export class Origin {
   readonly lateQuietMs = new Map<string, number>();
   /** The first extension of a deadline in each column, in seconds. */
   readonly deadlineSteps = new Map<string, number>();
-  /** Set when a poll has found a job only in real time, and not at an early turn. No poll is then fired early. */
+  /** Set if a poll missed a job when fired early, and found it later in real time. Polls then never fire early. */
   hasDelayedJobs = false;
 
   constructor(first: Checkpoint) {

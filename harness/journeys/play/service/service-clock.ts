@@ -1,6 +1,6 @@
 /**
- * Ends a wait as soon as the service's processes show that nothing would happen during it. No timer is skipped: polling
- * timers fire early, and any other timer that is due makes the wait take its real time.
+ * Shortens waits. It asks the service's processes for their timers, and ends a wait if nothing would happen during it.
+ * No timer is skipped: polling timers fire early, and if any other timer is due, the wait takes its real time.
  */
 import { setImmediate as nextTurn, setTimeout as sleep } from "node:timers/promises";
 import { withTimeLimit } from "../../../http/burst/time-limit.ts";
@@ -13,7 +13,7 @@ import type { Origin } from "./origin.ts";
 
 /** This share of each wait takes real time, for work that a process cannot report, such as a native driver's login. */
 const REAL = { share: 0.1, mostMs: 50 };
-/** To wait this long costs less than to fire a poll. */
+/** A wait up to this length is cheaper than firing a poll early. */
 const SHORT_MS = 15;
 /**
  * The delay before a process is asked again whether it is idle, as a share of the time since the last activity. So a
@@ -29,7 +29,7 @@ interface Clocked {
   readonly origin: Origin;
 }
 
-/** What is known about one silence of the service. */
+/** What is known about one period in which the service is idle. */
 interface Silence {
   readonly since: number;
   /** By how much the polls are ahead of the real time. */
@@ -41,13 +41,13 @@ interface Silence {
 }
 
 export class ServiceClock implements Disposable {
-  /** Resolves when the processes have answered. Undefined if no question is open. */
+  /** Resolves when the processes have reported their timers. Undefined if no such query is in progress. */
   asking: Promise<void> | undefined;
   readonly #target: Clocked;
   readonly #sockets: ClockSockets | undefined;
   #silence: Silence = { since: 0, skippedMs: 0, needsRealPolls: false, firings: 0 };
   #isLearning = true;
-  /** When the next timer that is no poll was due, at the latest proof. */
+  /** When the next non-polling timer is due, according to the processes' latest report. */
   #nextTimerAt = 0;
   #askAt = 0;
   #turn = 0;
@@ -55,18 +55,18 @@ export class ServiceClock implements Disposable {
   constructor(target: Clocked) {
     this.#target = target;
     const { lineHook, groups, storeProxies, broker, dependencies, otherServers = [] } = target.service.running;
-    // A mock of the user may call back at any time.
+    // A mock that forwards to the user's own server may call the service at any time, so waits cannot be shortened.
     const isForwarded = dependencies?.mocks.some(({ file }) => file.forward !== undefined);
     const isSeen = storeProxies.length > 0 && !broker && !isForwarded && otherServers.length === 0;
     if (lineHook && groups && isSeen) this.#sockets = new ClockSockets(lineHook.timers.folder, groups);
   }
 
-  /** The time after which another question may end a wait. */
+  /** The time until the processes may be asked again whether they are idle. */
   get untilNextMs(): number {
     return this.#isOn ? Math.max(1, this.#askAt - performance.now()) : Infinity;
   }
 
-  /** Whether a timer that is no poll has become due since `from`, as far as the latest proof shows. */
+  /** Whether a non-polling timer has become due since `from`, according to the processes' latest report. */
   hasFiredSince(from: number): boolean {
     return this.#nextTimerAt > from - SHORT_MS && this.#nextTimerAt <= performance.now();
   }
@@ -81,21 +81,21 @@ export class ServiceClock implements Disposable {
     await until(hasStarted, ms);
   }
 
-  /** Call this at the end of the idle time. A timer that has sent statements at its turns then counts as a poll. */
+  /** Call this after observing the idle service. Timers that have repeatedly sent statements then count as polls. */
   async learnPolls(): Promise<void> {
     this.#begin(async () => void (await this.#ask(this.#sockets?.names() ?? [], 0)));
     if (this.asking) await withTimeLimit(this.asking, ANSWER_MS);
     this.#isLearning = false;
   }
 
-  /** Tries to prove that the service stays silent for `ms` after its last activity. The gate gets the proof. */
+  /** Asks the processes whether they stay idle for `ms` after the last activity, and sets `gate.proof`. */
   proveSilence(ms: number): void {
     const { gate } = this.#target;
     const isTime = performance.now() >= this.#askAt || gate.activeAt !== this.#silence.since;
     if (isTime && !gate.isAsked && !gate.open.isBusy) this.#begin((silence) => this.#prove(silence, ms));
   }
 
-  /** Lets the polls of one process run now. Each further call in the same silence waits twice as long. */
+  /** Fires the polls of one process now. While the service stays idle, the minimum gap between calls doubles. */
   firePolls(periodMsMax: number): void {
     const { gate, polls } = this.#target;
     if (!this.#maySkip || this.#sockets?.polls.length === 0) return;
@@ -117,7 +117,7 @@ export class ServiceClock implements Disposable {
   get #isOn(): boolean {
     const { gate, service } = this.#target;
     const { storeProxies, workers } = service.running;
-    // No process knows of a message that a store is about to send.
+    // A store may push a message at any time, as after `LISTEN`, and the processes cannot predict that.
     const mayNotify =
       storeProxies.some((one) => one.mayNotify) || workers?.all.some(({ proxy }) => proxy?.mayNotify !== false);
     return this.#sockets !== undefined && !gate.keepsRealTime && !mayNotify;
@@ -180,7 +180,7 @@ export class ServiceClock implements Disposable {
     const answers = await Promise.all(names.map((name) => sockets.ask(name, { skipMs, learns: this.#isLearning })));
     for (const answer of answers) silence.needsRealPolls ||= hasFired && !answer.isBusy && answer.hasReadTime;
     const fresh = answers.flatMap(({ recurring = [] }) => recurring).filter((site) => !sockets.polls.includes(site));
-    // An early call to a dependency would count as a further effect.
+    // Treat no timer as a poll if the service calls a dependency: firing it early could add an extra effect.
     if (fresh.length > 0 && gate.begunCalls.length === 0 && gate.observed.every(({ at }) => at.kind !== "lookup"))
       sockets.polls = [...new Set([...sockets.polls, ...fresh])];
     // The service may have sent a statement before it answered. Yield once, so that the gate sees that statement.

@@ -48,7 +48,7 @@ export class StoredState {
   isEdited = false;
   readonly #target: Restorable;
   #spread: Checkpoint["spread"];
-  /** The checkpoint that has arrived since the event loop last handled an event. */
+  /** The checkpoint that was just read. It is cleared before the event loop handles its next event. */
   #justTaken: Checkpoint | undefined;
 
   constructor(target: Restorable) {
@@ -59,12 +59,12 @@ export class StoredState {
     return this.#checkpoint([]);
   }
 
-  /** Like `checkpoint`, but reuses one that has only now arrived. The caller must have sent nothing while it was read. */
+  /** Like `checkpoint`, but reuses one that was just read. The caller must have sent nothing during that read. */
   async present(): Promise<Checkpoint> {
     return this.#justTaken ?? this.checkpoint();
   }
 
-  /** `known` has the states that some stores have given with a restore. The others are read. */
+  /** `known` has the states that some stores returned from a restore. Only the other stores are read. */
   async #checkpoint(known: readonly (StoreState | undefined)[]): Promise<Checkpoint> {
     const { stores, jobClock, aliases, jobs, polls } = this.#target;
     const from = performance.now();
@@ -122,7 +122,7 @@ export class StoredState {
       const states = shiftedStates(checkpoint, origin.first, seconds, origin.namedTimes);
       aliases.renew(checkpoint, options.aliases);
       const written = await this.#write(options.skipsIds ? states.map(withSkippedIds) : states);
-      // An overdue timer fires as soon as it is free, so free it only when the aged rows are gone.
+      // An overdue timer fires as soon as it is released, so release it only after the backdated rows are gone.
       jobClock.hold(checkpoint.waitingJobs);
       this.isEdited = checkpoint.isEdited ?? false;
       this.#spread = checkpoint.spread;

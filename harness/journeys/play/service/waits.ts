@@ -16,7 +16,7 @@ const SETTLE_MS = 5_000;
 /** A wait notices an interrupt within this time. */
 const SLEEP_MS_MAX = 100;
 
-/** The running service, with the parts that show whether it works. */
+/** The running service, with the components that show whether it is busy. */
 export interface Watched {
   readonly service: RunContext;
   readonly gate: Gate;
@@ -62,7 +62,7 @@ export class Waits {
   isSettled(quietMs: number, pollMsMax = 0): boolean {
     const { service, gate, polls, clock } = this.#target;
     service.signal.throwIfAborted();
-    // A stored time may make a job due during a longer wait, and no process knows of that.
+    // A stored timestamp may make a job due during the wait. The processes cannot predict that, so wait in full.
     if (quietMs > Math.max(QUIET_MS, gate.silentMs) && this.hasTimedRow) return false;
     if (!gate.isQuiet(quietMs)) {
       clock.proveSilence(gate.neededMs(quietMs));
@@ -99,7 +99,7 @@ export class Waits {
     const { clock } = this.#target;
     const look = async (): Promise<boolean> => {
       if (isOver()) return true;
-      // A paused process does not answer.
+      // Limit this wait, because a paused process does not answer.
       if (clock.asking) await withTimeLimit(clock.asking, Math.min(Math.max(leftMs(), 1), SLEEP_MS_MAX));
       return isOver();
     };

@@ -5,7 +5,7 @@ import { type TimeShift, withShiftedTimes } from "./stored-times.ts";
 
 /** A timestamp further from now than this is taken for a business date, and not for the end of a lease. */
 const LEASE_MS_MAX = 25 * 3_600_000;
-/** How far a counter skips. One that `idTables` does not list may have few values, such as 1 to 127. */
+/** How many ids a counter skips. One that is not in `idTables` skips fewer, as its range may be only 1 to 127. */
 const SKIPPED_IDS = { wide: 1_000n, other: 10n };
 
 /** Adds `seconds` to the timestamps that were stored after the checkpoint `since`, except those in `namedTimes`. */

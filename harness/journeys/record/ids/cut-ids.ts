@@ -1,9 +1,10 @@
 /**
- * The control for spread ids. A service may cut an id to build a unique number: `lpad(id::text, 4, '0')` gives 1071 for
- * both 10713 and 10714. The database would then refuse each duplicate, and a broken route would pass.
+ * Checks that the large ids which Idemproof gives each table (spread ids) do not hide a defect. A service may truncate
+ * an id to build a unique number: `lpad(id::text, 4, '0')` gives 1071 for both 10713 and 10714. The database would then
+ * refuse each duplicate, and a broken route would pass.
  *
  * So a request that fills a unique column is sent again with the next ids. If the column gets the same value, the
- * request is also sent with the default ids. Another value there shows that our ids cause the collision.
+ * request is also sent with the default ids. A different value there shows that the spread ids cause the collision.
  */
 import { bodyTextOf } from "../../../http/actions/request/exact-request.ts";
 import { sendOnce } from "../../../http/burst/send-once.ts";
@@ -35,7 +36,7 @@ export async function columnWithCutIds(target: RestorableTarget, { exchanges, en
   return undefined;
 }
 
-/** The values that the service has made up for unique columns. A whole id, or a text of the request, cannot be cut. */
+/** The values that the service generated for unique columns. Omits whole ids and text from the request. */
 function uniqueValuesOf({ request }: Exchanged, from: Checkpoint, to: Checkpoint): ReadonlyMap<string, string> {
   const sent = JSON.stringify([request.path, request.headers]) + bodyTextOf(request);
   return new Map(

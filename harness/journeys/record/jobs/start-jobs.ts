@@ -40,7 +40,7 @@ export async function startJobsOf(setting: ProbeSetting, all: readonly JourneyRe
   return jobs.length === 0 ? jobs : jobsWithout([...ofTimers, ...(await readinessStatements(setting))], setting, all);
 }
 
-/** Sends the readiness check again. Its first run shows nothing, because a job may have run at the same time. */
+/** Repeats the readiness check to learn its statements. At startup, they may have been mixed with those of a job. */
 async function readinessStatements({ target: { gate, waits }, service }: ProbeSetting): Promise<readonly string[]> {
   const [url] = service.running.urls;
   const [method, path] = service.target.file.start?.ready?.split(" ") ?? [];
@@ -69,7 +69,7 @@ function jobsWithout(ofOthers: readonly string[], setting: ProbeSetting, all: re
       worker: given,
     }));
   const facts = tableFactsOf(setting, all);
-  // A seed may have sent requests before the recording. A statement that requests send is a weak sign of a job.
+  // A statement that requests also send may not be from a job: a seed script may have sent requests earlier.
   const served = new Set(all.flatMap(({ steps }) => steps.flatMap(({ at }) => (at.isLate ? [] : at.statement?.name))));
   return [replica, ...beside].flatMap(({ proxy, command = "", isAlone, worker }): TimedJob | [] => {
     const sent = proxy?.ofStart.all.filter(({ text }) => !ofOthers.includes(text) && !target.polls.isQuick(text)) ?? [];

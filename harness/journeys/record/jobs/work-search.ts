@@ -157,7 +157,7 @@ export class WorkSearch {
     const keys = all.flatMap(({ key }) => key ?? []);
     const freed = rows.filter((row) => losesKey(row, keys));
     for (const { place } of freed) this.deletesFrom.add(baseNameOf(place));
-    // A name does not show that new values are no effect. The job must write them without work too, as its own log.
+    // A name is not enough to treat new values as a log. The job must also write that table when it has no work.
     const mayBeLog = rows.some((row) => isNamedAsBookkeeping(row.place) && !isOnlyCleared(row));
     if (mayBeLog) await this.#withoutWork.learn(all, runFrom);
     const ofWork = this.#withoutWork.without(changes).map(({ place }) => place);

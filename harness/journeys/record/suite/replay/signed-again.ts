@@ -47,7 +47,7 @@ export function signedAgain<Request extends NamedRequest & Partial<SuiteRequest>
   };
 }
 
-/** Signs a JWT (RFC 7519). It stays as it is if it has no signature by an HMAC. */
+/** Signs a JWT (RFC 7519) again. A token without an HMAC signature is returned unchanged. */
 function jwt(token: string, key: string, seconds: number): string {
   const [head = "", payload = "", signature] = token.split(".");
   const [{ alg }, claims] = [head, payload].map((part) => JSON.parse(Buffer.from(part, "base64url").toString()));
