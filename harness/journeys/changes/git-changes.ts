@@ -35,7 +35,7 @@ const LEFTOVERS = [
 ];
 /** No rule needs the text of a larger file, such as a dump or a video. */
 const TEXT_BYTES_MAX = 2 * 1024 * 1024;
-/** Stands for the text of a file that is too large. It is the character that also shows that a file is binary. */
+/** Replaces the text of a file that is too large. Binary files decode to this character too, so both count alike. */
 export const UNREADABLE = "\uFFFD";
 const DEEPEN = "Run `git fetch --unshallow`. In GitHub Actions, give actions/checkout `fetch-depth: 0`";
 
@@ -83,7 +83,7 @@ function textsIn(tree: readonly string[], wanted: ReadonlySet<string>, root: str
   const texts = new Map(blobs.map(({ file }) => [file, UNREADABLE]));
   const small = blobs.filter(({ size }) => size <= TEXT_BYTES_MAX);
   const input = small.map(({ id }) => `${id}\n`).join("");
-  // In Latin-1, each character is one byte, so the sizes apply.
+  // Latin-1 decodes each byte as one character, so Git's sizes in bytes work as string offsets.
   const { stdout } = git(root, ["cat-file", "--batch"], { input, encoding: "latin1" });
   let end = 0;
   for (const { id, size, file } of small) {

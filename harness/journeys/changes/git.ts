@@ -1,9 +1,9 @@
-/** Runs Git on the user's repository, in a way that leaves it as it is. */
+/** Runs Git without changing the user's repository. */
 import { type SpawnSyncOptions, type SpawnSyncReturns, spawnSync } from "node:child_process";
 import { TOOL_LIMIT } from "../../service/machine/program.ts";
 
 const OUTPUT_BYTES_MAX = 256 * 1024 * 1024;
-/** A Git hook sets these. With them, Git takes the current folder for the root, or uses the index of a pending commit. */
+/** Unsets the variables of a Git hook. With them, Git would use the wrong root, or the index of a pending commit. */
 const OF_HOOKS = { GIT_DIR: undefined, GIT_WORK_TREE: undefined, GIT_INDEX_FILE: undefined };
 
 /**

@@ -44,7 +44,7 @@ export class ImportGraph {
     return found;
   }
 
-  /** Finds the files that an import loads, and the name that it takes. `from a import b` may load `a/b.py`. */
+  /** Finds the files that an import loads, and the imported name. `from a import b` may load `a/b.py`. */
   sourcesOf({ modules, file, imported = "*" }: SyntaxNode): {
     readonly files: readonly string[];
     readonly name: string;
@@ -92,7 +92,7 @@ export function packageNameOf(folder: string, code: ProjectCode): string | undef
   return /"name"\s*:\s*"([^"]+)"/.exec(code.textOf(posix.join(folder, "package.json")))?.[1];
 }
 
-/** The path of a module without its ending. It starts at the repository's root only if the import is relative. */
+/** A module's path without its extension. It starts at the repository's root only if the import is relative. */
 function pathOf(module: string, from: string): string {
   const given = isPython(from) ? pythonPathOf(module) : module.replace(ENDING, "").replace(/\/index$/, "");
   return given.startsWith(".")

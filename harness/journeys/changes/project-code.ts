@@ -5,9 +5,9 @@ import { type Edit, editsBetween } from "./syntax/edits.ts";
 import { isCode, nodesOf } from "./syntax/languages.ts";
 import { fileNode, nodesIn, type SyntaxNode } from "./syntax/syntax-node.ts";
 
-/** A larger source file is generated, and parsing it would take seconds. */
+/** Larger source files are not parsed. They are usually generated, and parsing one would take seconds. */
 const FILE_CHARACTERS_MAX = 300_000;
-/** How much changed code is parsed, in both versions together. This takes about two seconds. */
+/** The limit on changed code to parse, for old and new versions together. This much takes about two seconds. */
 const CHANGED_CHARACTERS_MAX = 2_000_000;
 const MANIFEST = /(^|\/)(package\.json|pyproject\.toml|setup\.py|requirements\.txt|Pipfile|Dockerfile)$/;
 

@@ -66,7 +66,7 @@ function concernsOf(file: string, evidence: Evidence): readonly Concern[] {
   return all.length > 0 || !isSource ? all : [{ change: file, requests: [] }];
 }
 
-/** Without coverage, a file that the test imports may as well be code of the service. */
+/** Whether a file belongs only to the test. An import by the test is no proof: the service may load it unnoticed. */
 function isTestOnly(file: string, evidence: Evidence): boolean {
   return evidence.run.testFiles.includes(file) || isOtherTest(file, evidence);
 }
@@ -78,7 +78,7 @@ function selectionOf(
 ): ReturnType<SelectRoutes> {
   const concerns = byFile.flat();
   const writing = new Set(requests.filter(({ writes }) => writes.length > 0).map(({ route }) => route));
-  // Each route gets one reason. A change that it has run is the best one.
+  // Each route gets one reason. Prefer a change in code that the route has run, which has no `tie`.
   const reasons = new Map<string, string>();
   for (const { change, requests: own, tie } of concerns.toSorted((a, b) => Number(!!a.tie) - Number(!!b.tie)))
     for (const { route } of own) if (!reasons.has(route)) reasons.set(route, tie ? `${change}, ${tie}` : change);

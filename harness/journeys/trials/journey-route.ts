@@ -59,7 +59,7 @@ export interface Extent {
   readonly triesJob: boolean;
   /** If set, the phase plays only the trials that are most likely to find a defect. A later call plays the rest. */
   readonly opening?: Opening | undefined;
-  /** Whether the route gets only its opening, because `--since` has not selected it. */
+  /** Whether the route gets only the `opening` trials, because `--since` has not selected it. */
   readonly isFirstPass?: boolean;
   /**
    * Plays the parts of a phase, and lets idle test environments play some of them in parallel. It skips the parts that

@@ -10,7 +10,7 @@ import { isCode } from "../syntax/languages.ts";
  */
 const MAP_ADVICE = "without a source map. Let the compiler inline one, as `inlineSourceMap` in tsconfig.json does";
 
-/** For a file that the service loads or may import. */
+/** Selects the requests for a changed file that the service loads or may import. */
 export function concernsOfCode(file: string, evidence: Evidence): readonly Concern[] {
   const { code, runs, users } = evidence;
   if (code.isUnderstood(file)) return code.editsOf(file).flatMap((edit) => concernsOfEdit(edit, evidence));
@@ -37,7 +37,7 @@ export function concernsOfUncovered(file: string, evidence: Evidence): readonly 
   ].filter(({ requests }) => requests.length > 0);
 }
 
-/** The loaded files without a source map that were compiled from this file, as far as their names show. */
+/** Guesses by name and package which loaded files without a source map were compiled from this file. */
 export function outputsOf(file: string, { code, runs }: Evidence): readonly string[] {
   if (!isCode(file) || runs.loadedFiles.has(file)) return [];
   const outputs = runs.outputs.filter((one) => code.packageOf(one) === code.packageOf(file));

@@ -1,4 +1,4 @@
-/** Selects the routes to which edited code of the test sends a request. Any other edit of it gives the first pass. */
+/** Selects the routes that an edited statement of the test calls. Any other edit gives each route the first pass. */
 import type { CoveredRequest } from "../../../model/target/selection.ts";
 import { type Concern, type Evidence, unplaced } from "../reach/evidence.ts";
 import { stringsIn } from "../reach/tables.ts";
@@ -19,7 +19,7 @@ export function concernsOfTest(file: string, evidence: Evidence): readonly Conce
   });
 }
 
-/** For a file of the service. The test shares the edited code if it imports the file, and mentions that code's name. */
+/** Gives each route the first pass if the test imports this file of the service, and names an edited definition. */
 export function concernsOfShared(file: string, { code, imports, testFiles }: Evidence): readonly Concern[] {
   const texts = [...testFiles].filter((one) => imports.importsOf(one).includes(file)).map(code.textOf);
   if (texts.length === 0) return [];

@@ -1,6 +1,6 @@
 /**
- * Decides whether a file that the service has not loaded may affect it all the same. The hooks report the files that
- * replicas and workers open. For the steps before them, such as the installation, only names are known.
+ * Decides whether a file that the service has not loaded may still affect it. Hooks report the files that replicas and
+ * workers open. Earlier steps, such as the installation, have no hooks, so we know only the files that they name.
  */
 import { posix } from "node:path";
 import { onceFor } from "../../../core/once-for.ts";
@@ -13,7 +13,7 @@ import { isCode, isOtherCode, isPython } from "../syntax/languages.ts";
 const SETTINGS =
   /(^|\/)(package\.json|[\w.-]*[.-]lock(b|\.\w+)?|npm-shrinkwrap\.json|pnpm-workspace\.yaml|Pipfile|Procfile|Makefile|(requirements|constraints)[\w./-]*\.(txt|in)|([jt]sconfig[\w.-]*|nest-cli|turbo|nx|project)\.json|\.\w+rc(\.\w+)?|\.[\w-]+-versions?|[\w.-]*\.env|\.env\.[\w.]+|[\w.-]+\.(toml|ini|cfg|patch|node|wasm|so))$/;
 
-/** Says what kind of file it is if it may affect the service. The text is empty if the file's name says that. */
+/** Returns why the file may affect the service, or undefined if it cannot. Empty if its name is reason enough. */
 export function unseenUseOf(file: string, evidence: Evidence): string | undefined {
   const { code, coverage, startScripts, runs } = evidence;
   if (startScripts.has(file) || isNamedByStart(file, evidence)) return "used before the start";
@@ -35,7 +35,7 @@ export function isBlind({ coverage }: Evidence): boolean {
 
 /** Whether the file is a test, or belongs to one, and the service does not import it. */
 export function isOtherTest(file: string, evidence: Evidence): boolean {
-  // Without coverage, a folder such as `spec/` is too little evidence.
+  // Without coverage, the service may load the file unnoticed, so a folder such as `spec/` does not prove a test.
   const isNamedSo = isBlind(evidence) ? hasTestName(file) : looksLikeTest(file);
   return !evidence.serviceFiles.has(file) && (isNamedSo || importsTestRunner(file, evidence));
 }
@@ -69,7 +69,7 @@ function isNamedByStart(file: string, { run }: Evidence): boolean {
   return words.some((word) => /\w\/$/.test(word) && `/${file}`.includes(`/${word}`));
 }
 
-/** Whether code names the file in a string. It may read the file only after an error, or run without a hook. */
+/** Whether code names the file in a string. Hooks miss a read after an error, or in a process without a hook. */
 function isMentioned(file: string, evidence: Evidence): boolean {
   return mentionedNamesOf(evidence).has(posix.basename(file));
 }

@@ -3,9 +3,9 @@
  *
  * 1. An edit in a function that ran selects the requests that ran it, and those whose error handling calls it.
  * 2. Any other edit selects the requests that ran its file, and those that ran a function which uses its name.
- * 3. It also gives the first pass if the start or a library may use it, or if it has selected nothing.
+ * 3. It also gives each route the first pass if start-up code or a library may use it, or if it selects nothing.
  *
- * A new definition or an import needs no more than its users, because it changes nothing by being there.
+ * A new definition or an import selects only the requests that use it, because it has no effect on its own.
  */
 import type { CoveredRequest } from "../../../model/target/selection.ts";
 import { declaredRoutesOf, hasWord, matchingRequests } from "../syntax/declared-routes.ts";
@@ -48,7 +48,7 @@ export function concernsOfEdit(edit: Edit, evidence: Evidence): readonly Concern
 function concernsOfFunction(change: string, ran: SyntaxNode, evidence: Evidence): readonly Concern[] {
   const { runs, tables } = evidence;
   const named = nodesAround(ran).find(({ defines }) => defines === "function");
-  // A poller may recover the rows of a request that left it no work in the recording.
+  // A poller may recover a failed request's rows, which the recording does not show. So match requests by table.
   const polled = runs.ranIn(ran, "idle") ? tablesInSql(stringsIn(ran).join(" "), tables) : [];
   return [
     { change, requests: runs.requestsOf(ran) },
@@ -81,7 +81,7 @@ function concernsOutside(edit: Edit, scope: SyntaxNode, own: Concern, evidence: 
 /** Says why the edit may also affect routes whose code does not use it. */
 function hiddenUseOf({ kind, node }: Edit, scope: SyntaxNode, uses: Uses, isAside: boolean): string | undefined {
   const outer = outsideFunctions(node, scope);
-  // A statement, such as `app.use(…)`, does its work at the start. So does a variable of a function that ran only then.
+  // A statement such as `app.use(…)` acts at start-up. So does a local variable of a function that ran only then.
   const actsAtStart = outer[0]?.names.length === 0 || (scope.kind !== "file" && scopeOf(node) === scope);
   if (actsAtStart || uses.isUsedAtStart || outer.some(isRegistered)) return "used at the start";
   const isOfOwn =
@@ -93,7 +93,7 @@ function hiddenUseOf({ kind, node }: Edit, scope: SyntaxNode, uses: Uses, isAsid
 function onlyAccompanies({ kind, node }: Edit, { isUsed }: Uses, { code, imports }: Evidence): boolean {
   const sources = (one: SyntaxNode): readonly string[] => (one.kind === "import" ? imports.sourcesOf(one).files : []);
   if (node.kind === "import") {
-    // Python has no syntax for an import that is there for its effect, such as `from . import signals`.
+    // An unused Python import may exist for its side effects, such as `from . import signals`. No syntax marks that.
     const wasUsed = isUsedIn(code.oldTreeOf(node.file), node);
     const mayAct = isPython(node.file) && !isUsed && !wasUsed && imports.sourcesOf(node).name === "*";
     return node.names.length > 0 && !(mayAct && sources(node).length > 0);
@@ -111,8 +111,8 @@ function isUsedIn(code: SyntaxNode, { names }: SyntaxNode): boolean {
 }
 
 /**
- * Finds the requests that ran a function which uses `named`. If a user never ran, or is a constant, its own users in the
- * same file count in its place.
+ * Finds the requests that ran a function which uses `named`. If the code that uses it never ran, or is a constant, the
+ * search goes on to the uses of that code in the same file.
  */
 function usesOf(named: SyntaxNode, evidence: Evidence, counts = (_user: SyntaxNode): boolean => true): Uses {
   const { users, runs } = evidence;
@@ -140,12 +140,12 @@ function usesOf(named: SyntaxNode, evidence: Evidence, counts = (_user: SyntaxNo
   return { requests: [...requests], isUsed: found.size + far.unsearched.length > 0, isUsedAtStart };
 }
 
-/** The innermost function around a syntax node that ran, or else its file. */
+/** Returns the innermost function that contains `node` and has run, or else the node's file. */
 function scopeThatRan(node: SyntaxNode, { runs }: Evidence): SyntaxNode {
   return nodesAround(node).find((one) => one.kind === "file" || (one.kind === "function" && runs.hasRun(one))) ?? node;
 }
 
-/** The requests that ran a route's handler. If the handler is elsewhere, those whose path fits the declared one. */
+/** The requests that ran a route's handler. If the handler is not inline, adds those that match the route's path. */
 function requestsOfRoute(route: SyntaxNode, { runs, requests }: Evidence): readonly CoveredRequest[] {
   const { methods = [], paths = [] } = declaredRoutesOf(route) ?? {};
   const own = functionsIn(route).flatMap((one) => runs.requestsOf(one));

@@ -21,7 +21,7 @@ export interface Evidence extends CoveredRecording, Project {
   readonly serviceFiles: ReadonlySet<string>;
   /** The scripts that install, migrate, and seed, with their imports. They run without our hook. */
   readonly startScripts: ReadonlySet<string>;
-  /** The files of the journeys' tests, with those of their imports that the service has not loaded. */
+  /** The journeys' test files, and the files that they import, except those that the service has loaded. */
   readonly testFiles: ReadonlySet<string>;
 }
 
@@ -30,9 +30,9 @@ export interface Concern {
   readonly change: string;
   /** The requests whose routes get all their trials. */
   readonly requests: readonly CoveredRequest[];
-  /** What ties those requests to the change, unless they have run it. */
+  /** The report's words for how the change affects those requests. Absent if they ran the changed code. */
   readonly tie?: string;
-  /** Set if the change may also affect other routes, which gives each the first pass. The text may be empty. */
+  /** If set, the change may affect any route, so each gets the first pass. The text says why, and may be empty. */
   readonly firstPass?: string;
 }
 
@@ -65,7 +65,7 @@ export function evidenceOf(recording: CoveredRecording, project: Project): Evide
   };
 }
 
-/** A change that no evidence ties to a route. `kind` says what it is, if its name does not. */
+/** For a change that may affect any route, so each gets the first pass. `kind` is the reason in the report. */
 export function unplaced(change: string, kind = ""): Concern {
   return { change, requests: [], firstPass: kind };
 }

@@ -46,7 +46,10 @@ export class FunctionRuns {
     return [...this.#windowsOf(ran)].some((window) => window.kind === kind);
   }
 
-  /** Whether this is the top level of a file, or a function that ran at the start, and for no request that writes. */
+  /**
+   * Whether `scope` is start-up code: a file's top level, or a function that ran at the start, but neither in idle time
+   * nor for a request that writes.
+   */
   isOfStart(scope: SyntaxNode): boolean {
     if (scope.kind === "file") return true;
     const isForWrite = this.requestsOf(scope).some(({ writes }) => writes.length > 0);
@@ -63,7 +66,7 @@ export class FunctionRuns {
     this.#requestsIn(new Set(this.#byFile.get(file)?.map(({ window }) => window)), false),
   );
 
-  /** A timer also fires after requests that have left it no work. Those requests do not count. */
+  /** A timer (`isTimed`) may fire after any request, so a `job` window then counts only if the request has a job. */
   #requestsIn(windows: ReadonlySet<CoverageWindow>, isTimed: boolean): readonly CoveredRequest[] {
     return this.#requests.filter((request) =>
       request.windows.some((one) => windows.has(one) && (!isTimed || one.kind === "request" || request.hasJob)),
@@ -74,7 +77,7 @@ export class FunctionRuns {
     if (silentProcesses.some((name) => name.startsWith("replica"))) return this.#requests;
     const covered = new Set([...this.loadedFiles].flatMap(this.requestsOfFile));
     const routes = new Set([...covered].map(({ route }) => route));
-    // A library may refuse a request before any function of the project runs. The route's other requests then count.
+    // A library may refuse a request before any project code runs. Use the coverage of the route's other requests.
     return this.#requests.filter((one) =>
       covered.has(one) ? one.hasJob && silentProcesses.length > 0 : one.writes.length > 0 || !routes.has(one.route),
     );

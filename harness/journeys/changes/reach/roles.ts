@@ -13,7 +13,7 @@ export function isRegistered({ defines, decorators }: SyntaxNode): boolean {
   return defines === "function" && decorators.some((one) => !PLAIN_DECORATOR.test(one));
 }
 
-/** Whether a function is named or registered like a handler of errors. Express knows one by its four parameters. */
+/** Whether a function is named or registered like an error handler. In Express, such a handler has four parameters. */
 export function mayHandleErrors({ names: parameters, parent }: SyntaxNode): boolean {
   const { names = [], decorators = [], calls = [] } = parent ?? {};
   const words = [...names, ...decorators, ...calls.flatMap((chain) => (chain[0] === "" ? [] : chain.slice(-1)))];

@@ -27,8 +27,8 @@ export function requestsUsing(
 }
 
 /**
- * For a change of these tables. If no proxy sees a request's statements, as with SQLite, only its writes are known. It
- * may still read such a table, so the change also gives the first pass.
+ * Selects the requests that use these changed tables. If no proxy sees a request's statements, as with SQLite, only its
+ * writes are known. It may still read a changed table, so each route then also gets the first pass.
  */
 export function concernOfTables(
   named: Pick<Concern, "change" | "tie">,

@@ -5,7 +5,7 @@ import type { ImportGraph } from "../import-graph.ts";
 import { onceForFile, type ProjectCode } from "../project-code.ts";
 import { type Chain, functionsIn, nodesAround, type SyntaxNode, scopeOf } from "../syntax/syntax-node.ts";
 
-/** How much unchanged code is parsed in search of users. This takes about a second. */
+/** The limit on unchanged code to parse in the search for a name's uses. This much takes about a second. */
 const SEARCHED_CHARACTERS_MAX = 500_000;
 const INDEX = /(^|\/)(index\.\w+|__init__\.py)$/;
 const CONSTRUCTOR = /^(constructor|__\w+__)$/;
@@ -30,12 +30,12 @@ export class Users {
     return [...found].filter((one) => one !== file);
   });
 
-  /** The code of its own file that uses a definition, a member, or an import. */
+  /** Finds the code that uses a definition, a member, or an import in the same file. */
   nearUsersOf(named: SyntaxNode): readonly SyntaxNode[] {
     return this.#usersIn(named.file, named);
   }
 
-  /** The code of other files that uses it. `unsearched` has the files that may use it, but were too much to parse. */
+  /** Finds the uses in other files. `unsearched` lists the files that may have uses, but exceeded the parsing limit. */
   readonly farUsersOf = onceFor(
     (named: SyntaxNode): { users: readonly SyntaxNode[]; unsearched: readonly string[] } => {
       const isShared = named.kind === "member" || (named.kind === "definition" && scopeOf(named).kind === "file");
@@ -91,15 +91,15 @@ export class Users {
 }
 
 /**
- * The definition, member, or import by whose name other code reaches this node: a method, a field of a class, or an
- * entry of a constant. It looks only outside `scope`'s nested functions, whose variables no other code sees.
+ * Finds the named node through which other code reaches `node`, such as an import, a method, a field of a class, or an
+ * entry of a constant. It skips the functions nested in `scope`, because no other code sees their variables.
  */
 export function namedAround(node: SyntaxNode, scope: SyntaxNode): SyntaxNode | undefined {
   const named = outsideFunctions(node, scope).filter(({ names }) => names.length > 0);
   return named.findLast(isMethod) ?? named[1] ?? named[0];
 }
 
-/** The syntax nodes around `node` that run with `scope` itself, outermost first. */
+/** Lists the nodes from `scope` down to `node`, without `scope`. Starts below the innermost nested function, if any. */
 export function outsideFunctions(node: SyntaxNode, scope: SyntaxNode): readonly SyntaxNode[] {
   const around = nodesAround(node);
   const inside = around.slice(0, around.indexOf(scope));
@@ -115,7 +115,7 @@ function ownerOf(named: SyntaxNode): SyntaxNode | undefined {
   return named.kind === "member" ? nodesAround(named).find(({ kind }) => kind === "definition") : undefined;
 }
 
-/** Whether code takes a whole object, as in `load(config)` or `schema.parse()`, and not one of its other entries. */
+/** Whether code uses an object as a whole, as in `load(config)` or `schema.parse()`, and not a single entry of it. */
 function takesWhole({ node, chain, at }: { node: SyntaxNode; chain: Chain; at: number }): boolean {
   return at === chain.length - 1 || (at === chain.length - 2 && node.calls.some((one) => `${one}` === `${chain}`));
 }

@@ -7,7 +7,7 @@ export function isCode(file: string): boolean {
   return /\.([cm]?[jt]s|[jt]sx|py)$/.test(file);
 }
 
-/** Whether it is source code in a language for which there is no hook. */
+/** Whether the file is source code in a language for which we have no coverage hook. */
 export function isOtherCode(file: string): boolean {
   return /\.(go|java|kt|scala|cs|fs|rb|php|rs|exs?|swift|clj)$/.test(file);
 }

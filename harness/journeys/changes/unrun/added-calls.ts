@@ -12,7 +12,7 @@ import { functionNameOf } from "./block-names.ts";
 import { sqlIn } from "./sql-texts.ts";
 
 const START_CHARACTERS = 3;
-/** V8 needs minutes for thousands of breakpoints in one function. The report names a file with more new calls. */
+/** V8 needs minutes for thousands of breakpoints in one function. The report lists a file that exceeds this limit. */
 const WATCHED_IN_FUNCTION_MAX = 200;
 /**
  * Matches a string literal, or a variable whose name begins in lower case. It does not match property names (`.total`),
@@ -26,7 +26,7 @@ export class AddedCalls {
   readonly #removed: readonly CallSite[];
   readonly #watched: readonly CallSite[];
   readonly #code: ProjectCode;
-  /** The names that only one version defines. A renamed function or class has two of them. */
+  /** The names that only the old or only the new code defines. They include both names of a renamed function. */
   readonly #renamed: ReadonlySet<string>;
 
   constructor(code: ProjectCode, files: readonly string[]) {

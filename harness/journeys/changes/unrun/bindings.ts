@@ -39,7 +39,7 @@ export function bindingsOf(
     if (via.includes(node)) return [];
     const { files, name: imported } = evidence.imports.sourcesOf(node);
     if (node.kind !== "import" || files.length === 0) return { node, rest };
-    // Parse only the files that can have the name. An index file may pass on the exports of hundreds.
+    // Parse only the files that may export the name, because an index file may re-export hundreds of files.
     const inFiles = (chain: Chain) =>
       files
         .filter((file) =>
@@ -94,7 +94,7 @@ function inheritedMethods(site: CallSite, evidence: Evidence): readonly SyntaxNo
 
 /**
  * The class of an injected object is unknown, so guess it from the object's name. For `orders.save()`, look for the
- * method `save` in a class or a file with a name like `Orders`. A rare name needs no such likeness.
+ * method `save` in a class or a file named like `Orders`. An uncommon method that is defined only once always matches.
  */
 function guessedMethods(site: CallSite, evidence: Evidence): readonly SyntaxNode[] {
   const [name, receivers] = [methodOf(site), receiversOf(site).map(stemOf)];

@@ -22,7 +22,7 @@ import { sqlIn } from "./sql-texts.ts";
  */
 const WRITING_ARGUMENTS = /^\s*\(\s*(\w+\.)*\w*(insert|update|delete)\(|["'](POST|PUT|PATCH|DELETE)["']/i;
 
-/** How many functions below a call are searched, nearest first. Without a limit, one call can lead to a whole service. */
+/** The limit on functions to follow from one call, nearest first. Otherwise the search could cover a whole service. */
 const FUNCTIONS_MAX = 30;
 
 export class CallEffects {

@@ -20,7 +20,7 @@ export function effectOfAssignment({ chain, node }: CallSite, evidence: Evidence
   const beside = nodesRunWith(scopeOf(node));
   const has = ({ uses, names }: SyntaxNode, name = ""): boolean =>
     names.includes(name) || uses.some(([one]) => one === name);
-  // A name alone is no evidence, because a plain object may be named like a table too.
+  // A plain object may be named like a table too. So the name counts only if the function also saves something.
   const isSaved = beside.some(({ calls }) => calls.some((one) => SAVES.test(one.at(-1) ?? "")));
   const isReceiver = (model: SyntaxNode, own: readonly string[]): boolean =>
     SELF.test(receiver)

@@ -41,7 +41,8 @@ export function newWritesOf(added: AddedCalls, evidence: Evidence, given: Watche
     const entered = new Set(added.edited.filter((site) => isIn(ran, site)).map(({ node }) => scopeOf(node)));
     const hasRun = (scope: SyntaxNode): boolean => entered.has(scope) || runs.hasRun(scope);
     const left = writes.filter(({ site }) => !isIn(ran, site));
-    // A framework may load the file of a route only at its first request.
+    // We cannot tell whether a script's writes run. A file that declares an unreached route is not a script: a
+    // framework may load it only at that route's first request.
     const isAside = ({ node: { file } }: CallSite): boolean =>
       given.scripts.has(file) && unreached.every(({ code }) => code?.file !== file);
     const unknown = new Set(
@@ -64,7 +65,7 @@ export function newWritesOf(added: AddedCalls, evidence: Evidence, given: Watche
   return { ids: writes.map(({ site }) => ids.get(site) ?? -1), leftAfter };
 }
 
-/** A worker's loop begins at the start too, but goes on. */
+/** Whether only start-up runs this code. Loops do not count, because a worker's loop goes on after the start. */
 function runsOnlyAtStart(node: SyntaxNode, { runs }: Evidence): boolean {
   const isInLoop = nodesAround(node).some(({ branches }) => branches.some((one) => /for|while/.test(one.keyword)));
   return runs.isOfStart(scopeOf(node)) && runs.requestsOf(scopeOf(node)).length === 0 && !isInLoop;

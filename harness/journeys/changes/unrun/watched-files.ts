@@ -12,7 +12,7 @@ import { isCode, isOtherCode } from "../syntax/languages.ts";
 export interface WatchedFiles {
   /** The changed files that the service loads, or may import later. */
   readonly files: ReadonlySet<string>;
-  /** The changed files that only import the service's code, as a nightly script does. */
+  /** The changed files that import the service's code but are not part of the service, such as a nightly script. */
   readonly scripts: ReadonlySet<string>;
   /** The changed files that the service may run, but whose new writes are not checked. */
   readonly unwatched: readonly string[];

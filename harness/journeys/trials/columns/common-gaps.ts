@@ -12,7 +12,7 @@ export function isObserved({ points }: Handler): boolean {
   return points.some(({ isDurable }) => isDurable);
 }
 
-/** Whether some of the request's `changes` outside `records` bypass the proxies, so that its observed steps may not be all of them. */
+/** Whether the request has writes that bypass the proxies. Changes to `records`, such as logs, do not count. */
 export function hasUnseenWrites(
   { points }: Handler,
   changes: readonly StateChange[],

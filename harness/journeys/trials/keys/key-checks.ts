@@ -75,7 +75,7 @@ export class KeyChecks implements Disposable {
     for (const [id, reason] of skipped) this.#skipped.set(id, reason);
   }
 
-  /** Takes over what a worker has recorded about a scenario. Only this process says when the scenario is finished. */
+  /** Copies a worker's report that a scenario was started or skipped. Only the main process marks it as finished. */
   adoptState(event: Extract<Event, { type: "scenario" }>): void {
     const scenario = SCENARIOS.find(({ id }) => id === event.id);
     if (scenario && event.state === "started") this.#start(scenario);

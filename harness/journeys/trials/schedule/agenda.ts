@@ -88,7 +88,7 @@ export class Agenda {
   helpers = 0;
   /** Saves the progress for `--resume`. It is absent in commands that cannot be resumed. */
   progress: ProgressNotes | undefined;
-  /** With `--since`: selects the further routes that the trials so far give a reason for. Call this between turns. */
+  /** With `--since`: also selects the routes that have failed or differ from the snapshot. Call between turns. */
   selectMore: (() => void) | undefined;
 
   /** The routes whose recorded request still does not work after a service restart and a new recording. */
@@ -183,7 +183,7 @@ export class Agenda {
     return Math.max(...SITUATION_IDS.map(upTo));
   }
 
-  /** The time for a route whose baselines have not run yet. Those with the most at stake have had theirs. */
+  /** Estimates the time for a route without baselines. It is below average, because the riskiest routes go first. */
   get usualRouteMs(): number {
     const known = [...this.#lists].filter(([, { sizes }]) => sizes.size > 0);
     return known.reduce((sum, [route]) => sum + this.leftMsOf(route), 0) / (known.length + 1);

@@ -2,11 +2,11 @@
  * Selects the routes of one journey to which `--since` gives all trials, and writes that selection to the history.
  *
  * 1. The changed code selects some routes, right after the recording.
- * 2. Each other route gets its repeat. If a change is tied to no route, it gets the first pass.
+ * 2. Each other route gets its plain repeat. If a change may affect any route, each also gets the first pass.
  * 3. A difference from the snapshot, or a new failure in those trials, selects the route too.
  *
- * With `--against`, a failure gives the route its row, but no further trials. A new failure blocks the pull request
- * without them, and an old one says nothing about the change.
+ * With `--against`, a failure adds the route to the report, but gives it no further trials. A new failure already
+ * blocks the pull request, and an old one says nothing about the change.
  */
 import { isDeepStrictEqual } from "node:util";
 import { grouped } from "../../../core/grouped.ts";
@@ -79,7 +79,7 @@ export class ChangedRoutes {
     return !this.#untested.has(route) && !this.#unselected.has(route);
   }
 
-  /** Selects the routes for which the repeat or the first pass has given a reason. */
+  /** Selects the routes that have failed their repeat or first pass, or whose repeat does not match the snapshot. */
   selectMore(): void {
     for (const [route, lists] of this.#unselected) {
       const difference = this.#differenceOf(route);
@@ -134,7 +134,7 @@ export class ChangedRoutes {
     return all.some(({ isUnsaved }) => isUnsaved) ? "its repeat is not in the snapshot" : undefined;
   }
 
-  /** How far the unselected routes have got. One that cannot be replayed lacks trials even when the journey is done. */
+  /** The progress of the unselected routes. One that cannot be replayed lacks trials even after the journey ends. */
   get #progress(): { readonly repeated: string[]; readonly unfinished: string[] } {
     const { agenda, begun } = this.#journey;
     const unselected = begun.filter(({ request }) => this.#unselected.has(request.route));

@@ -8,7 +8,7 @@ import { TestFailure } from "../../record/record-test.ts";
 const READING = ["GET", "HEAD", "OPTIONS"];
 
 export function dealtRouteOf({ route, onceBy, measuredKey }: JourneyRequest): DealtRoute {
-  // The experiment that measures a key may end otherwise on another machine.
+  // Ignore a key that an experiment found. Another shard may get another result, and all must split routes alike.
   return { route, isPromised: onceBy !== undefined && !measuredKey };
 }
 

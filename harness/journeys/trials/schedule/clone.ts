@@ -102,7 +102,7 @@ export class Clone {
   }
 }
 
-/** Copies what the first environment knows about a route. A control must agree in the clone before any trial. */
+/** Copies what the first environment knows about a route. Before any trial, the clone must reproduce a baseline. */
 function clonedSetting({ name, requests, plays, learnt, baselines }: RouteSetting, own: Copy): RouteSetting {
   const clone = new RouteSetting(own, requests.main, plays.checkpointOf(undefined));
   const { keptTimes, replicas, quietMs, varyingFields, results } = learnt;

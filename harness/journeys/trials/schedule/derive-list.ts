@@ -18,7 +18,7 @@ export interface Listing {
   readonly agenda: Agenda;
   /** The routes of the first environment that get all their trials. */
   readonly routes: ReadonlyMap<string, JourneyRoute>;
-  /** These routes, and those of the other workers. */
+  /** The same routes, plus those of the other worker processes. */
   readonly ofWholeRun: readonly JourneyRoute[];
 }
 

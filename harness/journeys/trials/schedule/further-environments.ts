@@ -161,7 +161,7 @@ export class FurtherEnvironments {
     const first = this.#first;
     await using target = await RestorableTarget.open(service);
     using traces = new TrialTraces(service);
-    // A clone has no recording in which a slow poll could show, so it watches for as long as a poll may pause.
+    // A clone records no test during which it could notice a slow poll, so it watches for the longest poll interval.
     await observeIdle(target, POLL_MS_MAX);
     traces.endIdleTime();
     const journey = new JourneyRun(service, target, first.name, first.file, first.agenda);

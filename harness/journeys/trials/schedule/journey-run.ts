@@ -166,7 +166,7 @@ export class JourneyRun {
   }
 
   #noteLostRoutes(all: readonly JourneyRequest[], isWanted: Choice): void {
-    // A route that `--since` has not selected is lost only if it no longer writes, and not if its replay fails.
+    // An unselected route (`--since`) counts as lost only if it no longer writes. A failed replay does not count.
     const unselected = all.filter((one) => !this.#isSelected(one) && one.changes.length > 0);
     const playing = [
       ...all.filter((one) => !isWanted(one)),
@@ -209,7 +209,7 @@ export class JourneyRun {
     return [...this.played, ...this.#waiting.filter(({ run }) => !this.#routes.has(run.name))];
   }
 
-  /** The routes to write to the history. One that `--since` has not selected earns no tick, and raises no question. */
+  /** The routes to write to the history. Those that `--since` has not selected get no tick and raise no question. */
   get listed(): readonly JourneyRoute[] {
     return this.begun.filter(({ request }) => this.#isSelected(request));
   }

@@ -11,7 +11,7 @@ import type { JourneyRequest } from "../../record/journey-requests.ts";
 
 const UNGUARDED = "A second effect of its repeat would now go unnoticed";
 
-/** Says that the snapshot which the target file names does not exist, unless this run writes it. */
+/** Returns a message if the target file names a snapshot that does not exist, and this run will not write it. */
 export function missingSnapshotOf(
   { snapshot, saved }: JourneyFile,
   { updatesSnapshots }: Pick<Target, "updatesSnapshots">,

@@ -126,8 +126,8 @@ export class Recheck {
   }
 
   /**
-   * Does the work on a route. If its recorded request has stopped working, records the test again and retries once. As
-   * in a run, that try leaves out the tables that equal requests write differently.
+   * Calls `work` on a route. If its recorded request has stopped working, records the test again and retries once. As
+   * in a normal run, the retry ignores the tables whose results differ between identical requests.
    */
   async #on(name: string, work: (route: JourneyRoute) => Promise<void>): Promise<void> {
     const journey = this.#journey;

@@ -32,8 +32,8 @@ export class Rounds {
   }
 
   /**
-   * Plays the first trials of new routes. Call this after each baseline. It records what cannot occur, and plays the
-   * repeats. A route with a key, an amount, or a call also gets its likeliest duplicate.
+   * Plays the first trials of new routes. Call this after each baseline. It notes which trials do not apply, and plays
+   * the repeats. A route with a key, an amount, or a call also gets the duplicate race that is most likely to fail.
    */
   async open(routes: readonly JourneyRoute[]): Promise<void> {
     const { agenda } = this.#journey;
@@ -118,7 +118,7 @@ export class Rounds {
 
   /**
    * The names of the routes that have stopped working, or have not finished the phases of the current round.
-   * A route that `--since` has not selected is worth a new recording only if it has worked, and still lacks trials.
+   * A route that `--since` has not selected counts only if its repeat has run before, and it still lacks trials.
    */
   get #open(): readonly string[] {
     const { agenda, played } = this.#journey;

@@ -15,7 +15,7 @@ const BASELINE_WEIGHT = 10;
 /** One measurement counts as at most this many times what was expected. */
 export const SLOWER_MAX = 3;
 
-/** The columns whose openings are the first pass: a held duplicate, and an error after each commit. */
+/** The first pass plays the likeliest trials of these columns: a paused duplicate, and an error after each commit. */
 export const FIRST_PASS: readonly SituationId[] = ["at-once", "errors"];
 
 /** Which trials a route gets. Only a route that `--since` has not selected gets fewer than all. */
@@ -82,20 +82,20 @@ export class RouteList {
     return this.depth === "all";
   }
 
-  /** Whether the phase is open, and within the route's depth. */
+  /** Whether the phase is unfinished, and the route's `depth` includes it. */
   needs(phase: ListedPhase): boolean {
     const { title, situation } = phase;
     if (this.done.has(title)) return false;
     if (this.isSelected || title === REPEATS) return true;
     if (this.depth === "repeat" || !FIRST_PASS.includes(situation)) return false;
-    // The phases of a cell run in their order, so an opening needs those before it.
+    // A cell's phases run in order, so a phase is also needed if a later one still has its opening to play.
     const open = this.openIn(situation);
     return open.slice(open.indexOf(phase)).some((one) => this.openings.has(one));
   }
 
   /**
-   * Whether other routes go first in this column. They do if the route's first request has already failed there.
-   * Duplicates keep their place, because the races and errors wait for them.
+   * Whether other routes go first in this column. They do if the route's first request has already failed there. The
+   * column `at-once` is not postponed for that reason, because the races and errors wait for it.
    */
   isLastIn(situation: SituationId): boolean {
     return this.isLast || (situation !== "at-once" && Boolean(this.first?.findings.hasFailedIn(situation)));
@@ -146,7 +146,7 @@ export class RouteList {
     this.#reopenFirstPass();
   }
 
-  /** A selected route plays the trials of its openings again with the rest of their phases. A first pass has no rest. */
+  /** Schedules an unselected route's openings again. A selected route replays those trials with its full phases. */
   #reopenFirstPass(): void {
     if (!this.isSelected) for (const phase of this.opened) this.openings.add(phase);
   }

@@ -29,7 +29,7 @@ export function compareWithSnapshot(routes: Iterable<JourneyRoute>, file: Journe
   for (const [line, same] of grouped(guarded, (one) => plainRoute(nameOf(one)))) {
     const was = saved[line] ?? [];
     const now = same.map(({ run }) => repeatToSave(run.facts));
-    // Only a request with a key counts as replayed, so a test that has dropped its key shows no change of the service.
+    // Only a request with a key can count as replayed. If the test has dropped the key, do not blame the service.
     const changed = changedRepeats(was, now).map((before, at) =>
       before === "refused" || same[at]?.request.key !== undefined ? before : undefined,
     );
@@ -53,7 +53,7 @@ export function compareWithSnapshot(routes: Iterable<JourneyRoute>, file: Journe
   }
 }
 
-/** Replaces only the saved values that raise a question, so that the result accepts no failure. */
+/** Updates only the saved values that raise a question, so that accepting the result cannot hide a failure. */
 function withChanges(
   was: readonly SavedRepeat[],
   now: readonly (SavedRepeat | undefined)[],

@@ -1,8 +1,8 @@
 /**
- * Deals the routes of a journey to worker processes, as `--shard` deals them to machines. Each worker records the test
+ * Splits the routes of a journey among worker processes, as `--shard` does among machines. Each worker records the test
  * in its own environment, and has its own agenda. The main process keeps one share, and writes the only history.
  *
- * A worker that cannot start, or does not find a route, gives it back. A lost worker makes the run inconclusive.
+ * A worker gives back its routes if it cannot start or find them. If a worker dies, the run is inconclusive.
  */
 
 import { addAbortListener } from "node:events";
@@ -120,7 +120,7 @@ export class WorkerPool {
     await Promise.all(this.#shares.map(({ worker }) => worker.ended));
   }
 
-  /** The records of the requests whose workers have not finished. */
+  /** Placeholder records for the requests whose workers have not finished. */
   get unbegun(): readonly RouteGroup[] {
     const isOpen = (route: string) => this.#shares.some(({ routes, isDone }) => !isDone && routes.includes(route));
     return this.#unbegun.flatMap((one) => (isOpen(one.request.route) ? recordOf(this.#journey, one) : []));
@@ -154,7 +154,7 @@ export class WorkerPool {
         service.trialWatch?.tell("");
         return;
       case "failure":
-        // The failure must outlive its worker, which may be lost before it sends the whole record.
+        // Store the failure now, because the worker may die before it sends the whole record.
         this.#keep({ ...message.group, facts: { ...message.group.facts, isUnfinished: true, notTested: UNFINISHED } });
         service.trialWatch?.fail(message.group);
         return;
@@ -170,7 +170,7 @@ export class WorkerPool {
 
   #keep({ facts: ofWorker, ...rest }: RouteGroup): void {
     const { journal, scenario, now } = this.#journey.service;
-    // The main process already says what the whole journey lacks.
+    // Drop the gaps of the whole journey, because the main process already reports them.
     const { lostRoutes: _, untestedJobs: __, suiteGaps: ___, notReplayed: ____, ...facts } = ofWorker;
     const group = { ...rest, facts };
     this.#groups.set(group.name, group);

@@ -32,8 +32,8 @@ export async function tryDuplicates({ run, target }: JourneyRoute, extent: Exten
 }
 
 /**
- * Plays the pauses that are most likely to fail, and returns undefined if they pass. Otherwise it returns the pauses up
- * to the wrong one. The caller plays those in order, because the earliest pause that fails shows best where the defect is.
+ * Plays the pauses that are most likely to fail, and returns undefined if they pass. Otherwise it returns all pauses up
+ * to the failing one. The caller plays those in order, because the earliest failure locates the defect best.
  */
 async function openingOf(run: RouteRun, ofJob: readonly TrialPlan[], all: readonly PlannedTrial[], handler: Handler) {
   const { name, records, setting } = run;

@@ -1,4 +1,4 @@
-/** Picks the pauses at which a duplicate most likely does harm. A run plays these on all routes before any other pause. */
+/** Picks the pauses at which a duplicate most likely does harm. All routes play these before any other pause. */
 
 import { isNumeric, type StateChange } from "../../../../model/run/state-changes.ts";
 import type { TrialPlan } from "../../../../model/run/trial-plan.ts";
@@ -15,18 +15,18 @@ export interface Evidence {
   readonly records: readonly string[];
 }
 
-/** Reads of tables that the request writes, and the step with which it then goes on to write, lock, or call. */
+/** The reads of tables that the request also writes (`checks`), and the next write, lock, or call (`act`). */
 interface CheckThenAct {
   readonly checks: readonly ObservedStep[];
   readonly act: ObservedStep;
 }
 
 /**
- * Picks up to three pauses, each between a check and the write that follows it. A write is contested if a repeat makes
- * its check and then skips it. If there is no such write, the writes that change a number are contested.
+ * Picks up to three pauses, each between a check and the write that follows it. We call a write "contested" if a repeat
+ * runs its check but skips the write. If there is no such write, the writes that change a number count as contested.
  *
- * The pause before the last contested write comes first. An earlier write may already stop the duplicate, so the pauses
- * before the first contested write and after the request's first checks follow.
+ * The first pause is before the last contested write. An earlier write may already stop the duplicate, so two more
+ * follow: one before the first contested write, and one after the request's first checks.
  */
 export function likeliestHolds(holds: readonly TrialPlan[], evidence: Evidence): readonly TrialPlan[] {
   const { points } = evidence.handler;

@@ -25,7 +25,7 @@ export async function tryKills({ run, requests, baselines }: JourneyRoute, exten
       run.candidateOf(plan),
       "--quick skips the crash at a step that already fails after an error. Run without it",
     );
-  // An unseen write may precede the only commit, so a kill there may leave something behind.
+  // A write that bypasses the proxies may precede the only commit, so a kill there may leave partial work.
   if (!isObserved(handler) || (toPlay(plans).length === 0 && hasUnseenWrites(handler, changes, run.records)))
     run.candidates.leaveOpen({ situation: "crash", id: "a kill at a commit" }, UNOBSERVED);
   const ofTriedJob = extent.triesJob ? [] : killTrials(handler, extent.isQuick, facts).filter(isInJob);

@@ -71,7 +71,7 @@ export const tryRetention: Phase = async (route, { isQuick }, routes) => {
 export function whyNoOldKey(route: JourneyRoute): Unplayed | undefined {
   const { request, run, plays } = route;
   if (request.key === undefined || !request.onceBy) {
-    // The service may know an event or a request by a value that we have not found.
+    // The service may recognise a repeat by some value that we have not identified as a key.
     const mayHaveKey = request.onceBy === "event" || typeof whyNoKey(route) === "string";
     return mayHaveKey && run.facts.repeat?.effect !== "runs-again" ? UNKNOWN_KEY : NO_KEY;
   }

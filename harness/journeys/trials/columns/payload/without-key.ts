@@ -33,7 +33,7 @@ export function whyNoKey({ request, run }: JourneyRoute): Unplayed {
  */
 export function whyNoOtherPayload(route: JourneyRoute): Unplayed {
   const [why, { request, before }] = [whyNoKey(route), route.request];
-  // The path of another method names the object that the request replaces.
+  // Only the path of a POST may hold such a value. With other methods, the path names the object to replace.
   const parts = partsOf(request, route.request.route).filter(
     ({ place }) => place === "field" || (place === "path" && request.method === "POST"),
   );

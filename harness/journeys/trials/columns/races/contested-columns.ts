@@ -13,7 +13,7 @@ export function contestedColumns(request: JourneyRequest, { other, conflicts }: 
   const columns = conflicts.flatMap(({ kind, sides: [ours, theirs] }) => {
     if (!ours.row || !theirs.row) return [];
     const [{ place }, changed] = [ours.row, changedIn(theirs.row)];
-    // A request that saves its whole row, or a sum over it, may undo the change of any other column.
+    // A request that saves the whole row, or a total of its columns, may undo the other's change to any column.
     if (kind === "row" && other !== request && ours.row.before && theirs.row.before)
       return [...changedIn(ours.row), ...changed].map((column) => `${place}.${column} in a shared row`);
     if (kind !== "column") return [];

@@ -42,7 +42,7 @@ interface FlowResult {
   readonly hasFailed?: true;
   /** Why the race between the two customers could not be tested. */
   readonly problem?: string | undefined;
-  /** How a customer may have differed from a real client. */
+  /** A warning that a simulated customer may not have acted as a real client does. */
   readonly doubt?: string | undefined;
 }
 
@@ -98,7 +98,7 @@ function askAbout(route: JourneyRoute, breach: string): void {
   });
 }
 
-/** Adds to `breaches` each result that only the owner can call a defect. */
+/** Races two customers through a flow. Adds to `breaches` each doubtful result, about which the run then asks. */
 async function tryFlow(route: JourneyRoute, flow: Flow, breaches: string[]): Promise<FlowResult> {
   const recording = recordingOf(route);
   const [problems, whole, played]: [string[], SecondCustomer[], ReadyFlows[]] = [[], [], []];

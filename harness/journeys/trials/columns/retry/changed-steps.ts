@@ -60,7 +60,7 @@ export function lostGuards(route: JourneyRoute, { explorer, check, own }: Explor
   });
 }
 
-/** Asks about the first step that still lacks its booking after a long wait, and returns that step. */
+/** Asks about the first step that booked in the snapshot but no longer does, even after a long wait. Returns it. */
 export async function askAboutLostBooking(
   route: JourneyRoute,
   all: readonly Explored[],

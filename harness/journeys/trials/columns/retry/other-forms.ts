@@ -1,6 +1,6 @@
 /**
  * Checks that a repeat takes effect only once even if it looks different: it has the idempotency key's header twice, or
- * it is a new delivery of an event, with a new time and signature, and with its sender's marks of a retry.
+ * it is a new delivery of an event, with a new time and signature, and with the sender's retry headers or flags.
  */
 
 import { setTimeout as sleep } from "node:timers/promises";
@@ -82,8 +82,8 @@ async function redeliveryPlans(route: JourneyRoute): Promise<readonly TrialPlan[
   const { changes = [] } = (await (await probeFor(route))?.send(again.request)) ?? {};
   const notesAttempt = changes.length > 0 && changes.every((one) => isNoteOfDelivery(route, one));
   const repeat = sequenceTrial("repeat", sent, { expects: notesAttempt ? [[run.name], sent] : [[run.name]] });
-  // A retry that arrives first must do the work. It may store other values, such as its attempt, so only a place that
-  // it leaves untouched is a reason for a trial.
+  // If the first delivery is lost, the retry must do the work. It may store other values, such as its attempt number,
+  // so add a trial only if it skips a table or a call that the original request has.
   const isLost = (await baselines.of([run.name])).trial.end.changes.some(
     ({ place }) => !run.records.includes(place) && trial.end.changes.every((one) => one.place !== place),
   );

@@ -6,8 +6,8 @@
  * 1. object-kinds.ts sees that the three requests act on one order.
  * 2. search.ts sends each of them as a new operation, in each state that it reaches.
  * 3. saved-guards.ts finds steps that the snapshot lists as refused, but that now move money or call a provider. They
- *    fail, and so does a step that newly books a second time. Any other step that does more, or has lost its booking,
- *    raises a question.
+ *    fail, and so does a step that now books a second time. Any other step that does more than in the snapshot, or no
+ *    longer books, raises a question.
  * 4. second-bookings.ts, swallowed-steps.ts, and late-steps.ts find steps that look harmful even without a snapshot.
  *    The run asks about them, unless the owner has answered.
  *

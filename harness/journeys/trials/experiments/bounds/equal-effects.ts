@@ -68,8 +68,8 @@ function equalOnesIn(changes: readonly StateChange[]): readonly StateChange[] {
 }
 
 /**
- * Whether the request lists one thing several times, or asks for `count` of a thing. A field may have that number by
- * chance, so it counts only if a smaller number gives fewer effects than those in `own`.
+ * Whether the request lists one thing several times, or asks for `count` of a thing. A field may equal `count` by
+ * chance, so it counts only if a copy with a smaller number has fewer effects than the original (`own`).
  */
 async function asksFor(route: JourneyRoute, count: number, own: readonly StateChange[]): Promise<boolean> {
   const { request, baselines } = route;
@@ -80,7 +80,7 @@ async function asksFor(route: JourneyRoute, count: number, own: readonly StateCh
     const fewer = setIn(request.request, typeof value === "number" ? count - 1 : String(count - 1));
     const { trial } = await baselines.of([join(route, copyOf(request, `with a smaller ${name}`, fewer))]);
     const { length } = trial.end.changes.filter(({ place }) => place === own[0]?.place);
-    // If the service refuses the copy, such as a signed one, only the owner can tell.
+    // A refused copy, such as one with a broken signature, has no effects and proves nothing. The owner must decide.
     if (length > 0 && length < own.length) return true;
   }
   return false;

@@ -1,7 +1,7 @@
 /**
  * Compares the rows that two customers have written with their last requests, such as two checkouts. A strict
- * comparison accepts only the differences that the same requests also show in turn, and may fail a route. A lenient
- * comparison accepts more, and may only ask.
+ * comparison accepts only the differences that also occur when the customers go one after the other. It can fail a
+ * route. A lenient comparison accepts more, and can only raise a question.
  */
 
 import { snakeCased } from "../../../../core/snake-cased.ts";
@@ -43,8 +43,9 @@ export interface Leeway {
   /** Whether two customers who are both served may get different values in the column. */
   varies(place: string, column: string): boolean;
   /**
-   * Which further differences still count as served, if no expected row is missing. `numbers`: another price or serial
-   * number. `all`: any value, if both customers have moved one stored number alike, such as a stock.
+   * Further differences with which a customer still counts as served, if no expected row is missing. `numbers`: another
+   * price or serial number. `all`: any value, if both customers changed one number, such as a stock, by the same
+   * amount.
    */
   readonly accepts?: "numbers" | "all";
   /** The columns to which `accepts` does not apply. */
@@ -52,8 +53,8 @@ export interface Leeway {
 }
 
 /**
- * Matches the columns that may only note what a client has seen, such as a version or the last message. Such a name
- * turns a failure into a question.
+ * Matches columns that may only record what a client has seen, such as a version or the last message. A conflict in
+ * such a column raises a question instead of a failure.
  */
 const SEEN = words(
   "version|revision|rev|etag|hash|seen|shown|known|cursor|base|parent|prev|previous|last|latest|since|expected|reply",
@@ -74,7 +75,7 @@ export function booksAsAlone(booking: Booking, alone: Booking, other: Booking | 
     Boolean(row.after) === Boolean(usual.after) &&
     otherCells(row, usual).every(({ column, value, expected }) => {
       if (varies(row.place, column)) return true;
-      // An amount that has vanished, such as a discount, is not another price.
+      // An amount that drops to 0, such as a lost discount, does not count as merely another price.
       const isOtherNumber = Number(value) * Number(expected) > 0 || (expected === "0" && isNumeric(value));
       if (accepts && !isFixed?.(column) && (acceptsAll || isOtherNumber)) return true;
       if (value === null || expected === null) return false;
@@ -126,7 +127,7 @@ function otherCells(row: ChangedRow, usual: ChangedRow) {
   });
 }
 
-/** The cells of a row before and after a write. Of the `lists`, it has only the added items, whatever their position. */
+/** The cells of a row before and after a write. For each of the `lists`, only the added items are kept. */
 function cellsAround({ before, after = {} }: ChangedRow, lists: readonly string[]) {
   const isInList = (column: string) => lists.some((list) => `${column}/`.startsWith(`${list.replace(LENGTH, "")}/`));
   const outside = (row: Row): Row =>
@@ -151,7 +152,7 @@ function movedAlike(row: ChangedRow, theirs: ChangedRow | undefined): readonly s
 /**
  * Whether the write `row` is an additional effect, and does not merely overwrite the other customer's write (`theirs`).
  * It is additional if only this customer wrote the row, or if both changed a number by the same amount. It is also
- * additional if it takes over a column that the other customer has filled, as `booked_by`.
+ * additional if it replaces a value that the other customer has put into an empty column, such as `booked_by`.
  */
 function addsTo(row: ChangedRow, theirs: ChangedRow | undefined, { accepts, varies }: Leeway): boolean {
   if (theirs === undefined) return true;
@@ -169,8 +170,8 @@ function addsTo(row: ChangedRow, theirs: ChangedRow | undefined, { accepts, vari
  * Lists the columns in which two customers stored the same value, such as an invoice number, when their requests were
  * interleaved (`now`). A column counts only if they store different values when one customer starts after the other has
  * finished (`inTurn`). In both arguments, the customer who finished first is at index 0.
- * `isHandedOut` is true if the service gives each customer such a value, which it then offers to no other customer.
- * Two flows of one user may share the object that one has created. The search of states asks about its second use.
+ * `isHandedOut` is true if the service gave the value to the customer, and should give it to no other customer.
+ * With `isOneUser`, both may refer to an object that one of them created. The search of states checks that second use.
  */
 export function doubledColumns(
   now: readonly [Booking, Booking],
@@ -180,7 +181,7 @@ export function doubledColumns(
   const [[first, second], [firstInTurn, secondInTurn]] = [now, inTurn];
   return second.rows.flatMap((row) =>
     Object.entries(cellsOf(row.after ?? {})).flatMap(([column, value]) => {
-      // Two readings of the clock may be equal by chance. An appointment begins at a full minute.
+      // Two timestamps may be equal by chance, so skip them. Keep a full minute, which may be an appointment's start.
       if (value === null || (WHOLE_TIME.test(value) && epochMsOf(value) % MINUTE_MS !== 0)) return [];
       const cellIn = ({ place, after = {} }: ChangedRow) => (place === row.place ? cellsOf(after)[column] : undefined);
       const holders = ({ rows }: Booking) => rows.filter((one) => cellIn(one) === value);
@@ -188,8 +189,8 @@ export function doubledColumns(
       const next = secondInTurn.rows.flatMap((one) => cellIn(one) || []);
       const differsInTurn = holders(firstInTurn).length > 0 && next.length > 0 && !next.includes(value);
       if (!isTwice || !differsInTurn || isStillOffered(value, second, secondInTurn)) return [];
-      // A number that neither leaves a list nor counts up may be a price. An id counts up too, but many rows may refer to
-      // one object, as two payments do to one cart.
+      // A value is used up if a list stops offering it, or if it counts up. Any other number may be a price. Ids count
+      // up too, but many rows may refer to one object, as two payments do to one cart.
       const isReference = /(^|_)id$/.test(nameOf(column)) || row.table.types?.[column] === "id";
       if (isReference && isOneUser && now.some((one) => one.hasCreated(value))) return [];
       const isUsedUp =
@@ -222,7 +223,7 @@ function isSent({ sent }: Booking, column: string, cell: string): boolean {
   return sent.some(({ name, value }) => value === cell && (!/^\d{1,3}$/.test(cell) || likenessOf(name, column) > 0));
 }
 
-/** Whether the value is an id, a time, or a code, of which each customer gets another one. States and amounts are not. */
+/** Whether the value is an id, a time, or a code, which differ between customers. A status or an amount must not. */
 function mayDiffer({ table }: ChangedRow, column: string, value: string): boolean {
   if (isId(column) || table.key.includes(column) || table.types?.[column] === "id" || WHOLE_TIME.test(value))
     return true;

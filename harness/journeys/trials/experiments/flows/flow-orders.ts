@@ -22,7 +22,7 @@ export interface TwoFlows {
   /** The name of the checkpoint from which both customers start. */
   readonly initialState: string;
   readonly edit?: StoredEdit;
-  /** The columns in which two customers differed in turn before the `edit`, when there was room for both. */
+  /** The columns, such as a serial number, in which two served customers already differed before the `edit`. */
   readonly ownColumns?: readonly string[];
   /**
    * Warnings that a customer may not have acted as a real client does. With any such warning, the scorecard shows the
@@ -52,7 +52,7 @@ export function comparedWithTurns(two: ReadyFlows, interleaved: Order): FlowEnd 
   const sitesOf = (some: typeof doubled) => [...new Set(some.map(({ site }) => site))];
   const inTurn = (accepts: "numbers" | "all"): number =>
     Math.max(...Object.values(two.orders).map((order) => bookersIn(two, order, { accepts }).length));
-  // Only the name of a field has told that customer to give up. The service might have served the customer.
+  // Set if the second customer gave up only because a field looked like "sold out". Going on might have succeeded.
   const [sign] = Object.values(two.orders).flatMap(([, next]) => (next.stop?.isGuess ? next.stop.problem : []));
   const sure = {
     early,
@@ -73,10 +73,10 @@ export function comparedWithTurns(two: ReadyFlows, interleaved: Order): FlowEnd 
 
 /**
  * Counts how many of two customers seem to get their effect, such as a seat, when one is served after the other. The
- * count tells the search for limits where to try a race, and decides no verdict. So it may use a column's name.
+ * count only tells the search for limits where to race. It decides no verdict, so it may guess from column names.
  */
 export function bookedIn(two: ReadyFlows, order: Order): number {
-  // After an edit, a value that did not differ before it shows the limit, as a place on a waiting list does.
+  // After an edit, a value that newly differs shows that the limit was reached, such as a place on a waiting list.
   return bookersIn(two, order, { accepts: two.ownColumns ? "numbers" : "all", isFixed: isState }).length;
 }
 
@@ -84,7 +84,7 @@ export function bookedInTurn(two: ReadyFlows): number {
   return Math.max(...Object.values(two.orders).map((order) => bookedIn(two, order)));
 }
 
-/** Lists the columns in which each customer gets a value of its own although both are served, such as a serial number. */
+/** Lists the columns whose values differ between two customers who are both served, such as a serial number. */
 export function ownColumnsOf(two: ReadyFlows): readonly string[] {
   return Object.values(two.orders).flatMap((order) => {
     const [{ booking, side }, areBothServed] = [order[1], bookedIn(two, order) === 2];
@@ -118,7 +118,7 @@ function cachedChoice([first, second]: readonly RunningFlow[]): string | undefin
   return read && `two flows book the same entry of ${read.route}, which may come from a cache`;
 }
 
-/** Lists the customers who got their effect. A lenient comparison includes those of the strict one. */
+/** Lists the customers who got their effect. A customer who passes the strict comparison counts with any `leeway`. */
 function bookersIn({ route, orders, ownColumns }: ReadyFlows, order: Order, leeway: Omit<Leeway, "varies"> = {}) {
   const varies = (place: string, column: string): boolean =>
     `${place}.${column}` in route.comparison.varying || Boolean(ownColumns?.includes(`${place}.${column}`));
@@ -131,7 +131,7 @@ function bookersIn({ route, orders, ownColumns }: ReadyFlows, order: Order, leew
 function doubledIn({ route, orders, second }: ReadyFlows, interleaved: Order) {
   const [one, other, oneInTurn, otherInTurn] = [...interleaved, ...orders.second].map(({ booking }) => booking);
   if (!one || !other || !oneInTurn || !otherInTurn) return [];
-  // A random value may be equal by chance.
+  // Skip columns with random values, which may be equal by chance, unless the service handed the value out.
   return doubledColumns([one, other], [oneInTurn, otherInTurn], second.renews === "nothing").filter(
     ({ site, isHandedOut }) => isHandedOut || !(site in route.comparison.varying),
   );

@@ -25,7 +25,7 @@ export class RunningFlow {
   readonly exchanges: JourneyRequest[] = [];
   /**
    * Set if the customer stopped early, and says why. `isRefusal` is false if the service gave no definite response, for
-   * example because of a rate limit. `isGuess` is true if the customer only took a field of a response for "sold out".
+   * example because of a rate limit. `isGuess` is true if the customer stopped because a field looked like "sold out".
    */
   stop:
     | { readonly step: JourneyRequest; readonly problem: string; readonly isRefusal: boolean; readonly isGuess?: true }

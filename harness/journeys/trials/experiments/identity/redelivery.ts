@@ -1,4 +1,4 @@
-/** Changes what a sender changes when it delivers an event again: its marks of a retry, and the number and time of the attempt. */
+/** Turns an event into its redelivery: sets the sender's retry headers and flags, and the attempt's number and time. */
 import { snakeCased } from "../../../../core/snake-cased.ts";
 import { changed, headersOf } from "../../../../http/actions/request/exact-request.ts";
 import type { HttpRequest } from "../../../../model/target/operation.ts";
@@ -12,7 +12,7 @@ const SENT_TIME = /(^|_)(sent|delivered|delivery|attempt|attempted|transmission)
 /** Deeper fields describe the event's object, such as the attempts to collect an invoice. */
 const ENVELOPE = /^((meta|metadata|delivery|headers?)\/)?[^/]+$/;
 
-/** The headers that a sender documents for its first retry. `prefix` begins a header that each of its deliveries has. */
+/** The documented headers of each sender's first retry. A header that starts with `prefix` identifies the sender. */
 const RETRY_HEADERS = [
   { prefix: "x-slack-", marks: { "x-slack-retry-num": "1", "x-slack-retry-reason": "http_timeout" } },
   { prefix: "x-square-", marks: { "square-retry-number": "1", "square-retry-reason": "http_timeout" } },
@@ -20,7 +20,7 @@ const RETRY_HEADERS = [
   { prefix: "upstash-", marks: { "upstash-retried": "1" } },
   { prefix: "x-cloudtasks-", marks: { "x-cloudtasks-taskretrycount": "1" } },
 ];
-/** LINE marks each event of a retry in the body. */
+/** The messaging service LINE marks a retry with this flag in each event of the body. */
 const RETRY_FLAG = "deliveryContext/isRedelivery";
 
 /** Adds the headers by which the request's sender marks a retry. No signature covers them. */

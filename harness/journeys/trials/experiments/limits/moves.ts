@@ -104,7 +104,7 @@ export function createsCounter(changes: Changes): boolean {
   return changes.ours.some((row) => !row.before && isOutsideSql(row.place) && isSharedRow(row, changes));
 }
 
-/** Whether both requests add Redis items or files. The search cannot copy those, so it lowers their stored maximum. */
+/** Whether both requests add Redis items or files. The search cannot copy those, so it lowers a quota instead. */
 export function addsUncopiedRows({ ours, theirs }: Changes): boolean {
   const placesIn = (rows: readonly ChangedRow[]) =>
     rows.flatMap((one) => (one.before || one.table.types ? [] : one.place));

@@ -102,7 +102,7 @@ export function storedIn(
   return { numbers, tables, steps, hasHeadroom, members, from, checked: checkedByUs.length > 0 ? checked : [] };
 }
 
-/** Whether the search can reach a limit without a number that both requests move: a minimum, or a stored maximum. */
+/** Whether there may be a limit that needs no shared counter: a minimum (the last admin), or a stored quota. */
 export function hasOtherLimits({ numbers }: Stored): boolean {
   return Boolean(numbers.remainders?.length) || (addsUncopiedRows(numbers.changes) && numbers.read.length > 0);
 }

@@ -1,6 +1,7 @@
 /**
- * Builds a second request from the action of a recorded one, as a client would. Rivals, flows, and the search of states
- * only choose the values. Numbered copies that a saved trial must find again are exact edits, in variants.ts.
+ * Builds a second request from a recorded one, as a client would. Rivals, flows, and the search of states all use it,
+ * and only choose the values. variants.ts has the numbered copies, which are exact edits so that a saved trial can find
+ * them again.
  */
 
 import { replyOf, requestFor, takenText, type UserValues } from "../../../../http/actions/action.ts";
@@ -18,12 +19,12 @@ interface Client {
    */
   readonly customerOf?: string | undefined;
   readonly replaces?: JourneyRequest | undefined;
-  /** Set if the copy needs a new idempotency key. It numbers a key that `textOf` leaves as it was. */
+  /** Set if the copy needs a new idempotency key. If `textOf` keeps the old key, a new one is made from this number. */
   readonly keyNumber: number | undefined;
   textOf(use: Use): string;
   /** Whether a response gave this value to the client, although the value came from no response in the recording. */
   isGiven?(use: Use): boolean;
-  /** Makes the last changes. The copy is then signed again even if it has not changed. */
+  /** Edits the finished copy. If this is set, the copy is signed again even if it has not changed. */
   edit?(copy: JourneyRequest): HttpRequest;
 }
 
@@ -45,7 +46,7 @@ export function clientCopyOf(recording: Recording, recorded: JourneyRequest, cli
   return request === recorded.request && !edit ? recorded : { ...recorded, ...copyOf(copy, "again", copy.request) };
 }
 
-/** Lists the values that a client may renew: the request's key, its credentials, and those that it is first to send. */
+/** Lists the values that a client may renew: the key, the credentials, and values that no earlier request has sent. */
 export function renewableValuesOf(recording: Recording, request: JourneyRequest) {
   return recording.actionOf(request).uses.flatMap((use) => {
     const { variable } = use;

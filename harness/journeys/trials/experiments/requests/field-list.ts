@@ -57,7 +57,7 @@ export function ruleOfField(
 ): CandidateRule | undefined {
   if (!isRefused) return SAME_EFFECT;
   const isProof = isSecretField(name) || CSRF_NAME.test(name);
-  // A secret that names a changed row, such as the token of a voucher, chooses the effect.
+  // A secret that identifies a changed row, such as a voucher's token, is more than a credential: it picks the row.
   const namesRow = writtenRows(request).some(
     ({ place, before = {} }) => !records.includes(place) && Object.values(before).includes(String(value)),
   );

@@ -136,7 +136,7 @@ export class Explorer {
     if (sent === undefined) return undefined;
     const facts = { breaksRule: false, isEdited: false, raised: [], mayLackHeadroom: false, hasVersion: false };
     const effects = effectsOf(route, sent);
-    // A wait always has an effect, because the stored times have moved.
+    // A wait always counts as having an effect, because it moves the stored timestamps back.
     return this.#add(
       { ...facts, ...effects, outcome: "runs", step, sent, from },
       { ...from, checkpoint: sent.settled },

@@ -1,4 +1,4 @@
-/** Compares a request after a wait with the same request in time. A difference that looks harmful raises a question. */
+/** Compares a request after a wait with the same request without it. A harmful-looking difference raises a question. */
 
 import type { EffectBound } from "../../../../model/run/effect-bound.ts";
 import { EFFECT } from "../../../../model/run/effect-bound.ts";
@@ -16,7 +16,7 @@ export function lateStepOf(route: JourneyRoute, late: Transition): LateBound | u
   const wait = late.from.path.at(-1);
   const inTime = wait?.step.action.age && wait.from.next.get(late.step.name);
   if (!wait || !inTime || !hasEffect(inTime.outcome) || late.outcome === "refused") return undefined;
-  // A request that does something else, such as a refund or a new reservation, has noticed the wait.
+  // If the late request does something new, such as a refund or a new reservation, the service handles the delay.
   const usual = writesIn(inTime.changes);
   const places = inTime.changes.map(({ place }) => place);
   const isNew = late.cellChanges.some(
@@ -31,11 +31,11 @@ export function lateStepOf(route: JourneyRoute, late: Transition): LateBound | u
   );
 }
 
-/** The request gets a success, but leaves the object as it is: the cart has expired, and its payment buys nothing. */
+/** Finds a late request that succeeds but does not change its object, such as a payment for an expired cart. */
 function lostWork(wait: Transition, inTime: Transition, late: Transition): LateBound | undefined {
   const own = inTime.cellChanges.filter(({ place }) => place === late.from.object?.place);
   const [state] = own;
-  // The job may have done the work of the request, as it has released the stock that a cancellation would release.
+  // Nothing is lost if a job did the same work during the wait, such as releasing the stock of a cancelled order.
   const isOpen = inTime.moves.some((move) => !wait.moves.some((one) => haveOneDirection(one, move)));
   const isSet = [...wait.cellChanges, ...late.cellChanges].some(
     (one) => state && isSameCell(one, state) && one.to === state.to,
@@ -51,7 +51,7 @@ function lostWork(wait: Transition, inTime: Transition, late: Transition): LateB
   };
 }
 
-/** A job has ended the object and given back what it held, but the request works as if that had not happened. */
+/** Finds a late request that works as usual, although a job has ended its object and released what it reserved. */
 function revival(route: JourneyRoute, wait: Transition, late: Transition): LateBound | undefined {
   const ended = wait.cellChanges.find((one) => late.cellChanges.some((other) => isSameCell(one, other)));
   const held = wait.from.trail.map(({ recorded, sent }) => effectsOf(route, recorded, sent));

@@ -1,4 +1,4 @@
-/** The experiments that show that an object is made for many bookings, so that a second one needs no question. */
+/** Experiments that test whether an object is meant for many bookings. If so, a second booking raises no question. */
 
 import { effectsOf } from "../bounds/step-effects.ts";
 import { atLimitOf, totalOf } from "../limits/step-limits.ts";
@@ -11,7 +11,7 @@ import { TO_LIMIT } from "./steps.ts";
 
 export async function servesManyUses(explored: Explored, found: SecondBooking): Promise<boolean> {
   const { transition, earlier, answer, mayBePrice } = found;
-  // A sum beyond the object's total is too much, however many parts it may have.
+  // Bookings that add up to more than the object's total are wrong, even if the object allows many bookings.
   if (earlier === undefined || answer?.startsWith("once up to")) return false;
   if (isForNewPeriod(transition, earlier) || hasKnownLimit(explored, transition)) return true;
   if (mayBePrice && (await isPrice(explored.explorer, transition, earlier))) return true;
@@ -37,7 +37,7 @@ function isForNewPeriod(transition: Transition, earlier: Transition): boolean {
 
 /**
  * Whether the search has seen the service stop the repeats, or has measured a stock or a balance of the object itself.
- * The customer's funds do not limit how often one order may be paid.
+ * A customer's balance does not count, because it says nothing about how often one order may be paid.
  */
 function hasKnownLimit({ explorer, search }: Explored, { step: { action } }: Transition): boolean {
   const hasEnd = search.states.some(
@@ -47,7 +47,7 @@ function hasKnownLimit({ explorer, search }: Explored, { step: { action } }: Tra
   return hasEnd || (explorer.resources.get(action)?.sure ?? []).some(({ place }) => place === action.object?.place);
 }
 
-/** Whether twice the quantity books twice the amount. */
+/** Whether the booked amount is a unit price: a request with a quantity of 2 instead of 1 books twice as much. */
 async function isPrice(explorer: Explorer, { step: { action }, moves }: Transition, earlier: Transition) {
   const { sender } = explorer;
   const ids = [action.object, action.part].flatMap((one) => one?.naming.map(({ use }) => use) ?? []);
@@ -62,11 +62,11 @@ async function isPrice(explorer: Explorer, { step: { action }, moves }: Transiti
 }
 
 /**
- * Repeats the request further than the search does. Returns whether the service stops when the count or the sum of the
- * bookings reaches a number of the object, as it does for the instalments of a loan.
+ * Repeats the request more often than the search does. Returns whether the service stops when the count or the sum of
+ * the bookings reaches a number stored in the object, such as a loan's number of instalments.
  */
 async function endsAtNumberOfObject({ explorer, own }: Explored, { step }: Transition): Promise<boolean> {
-  // Always start at the first direct repeat, so that all states share the requests of one experiment.
+  // Always start where the step first books twice in a row, so that all states reuse the requests of one experiment.
   const first = own.find(
     (one) => one.step.name === step.name && one.outcome === "books" && one.to.next.get(step.name)?.outcome === "books",
   );

@@ -40,7 +40,7 @@ export interface ObjectAction extends Sample {
   readonly name: string;
   /** The test's other requests that do the same thing, for example for other customers. */
   readonly peers: readonly Sample[];
-  /** Set if the action sends no request, but lets this time pass. */
+  /** Set if the action is a wait: it sends no request, and only lets this much time pass. */
   readonly age?: (typeof AGES)[number];
 }
 

@@ -23,7 +23,7 @@ import {
 import type { Cause } from "./saved-guards.ts";
 import { howToReplace, savedStatesOf } from "./saved-lines.ts";
 
-/** A tick means that each request was tried in each state that this many steps reach. Most searches go deeper. */
+/** For a tick, the search must try each request in each state up to this many steps deep. Most searches go deeper. */
 const DEPTH_OF_TICK = 2;
 
 const IN_MEMORY = "the service keeps its state in memory, or refuses a recorded request";
@@ -61,7 +61,10 @@ export function noteUnreached(route: JourneyRoute, all: readonly Explored[], sit
     );
 }
 
-/** A search that a bound has ended must also have reached a state after each of the route's own requests. */
+/**
+ * Whether the search is deep enough for a tick. If a bound cut it short, it must have reached `DEPTH_OF_TICK`, and a
+ * state after each of the route's own requests.
+ */
 function isDeepEnough(route: JourneyRoute, { explorer, search: { bound, depth = 0, states } }: Explored): boolean {
   const isPassed = (action: ObjectAction): boolean =>
     states.some(({ state }) => state.path.some(({ step }) => step.action === action));

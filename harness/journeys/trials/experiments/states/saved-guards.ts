@@ -1,6 +1,6 @@
 /**
  * Checks that the service still refuses or ignores what the snapshot says it does, such as paying a paid order.
- * It finds the requests that do more than when the snapshot was saved, and those that have lost their booking.
+ * It finds the requests that do more than when the snapshot was saved, and those that no longer book.
  */
 
 import { slotsIn } from "../../../../http/actions/templates.ts";
@@ -53,7 +53,7 @@ export interface UnplayedLine extends Cause {
 
 export interface SavedCheck {
   readonly lost: readonly LostGuard[];
-  /** The steps that booked, and now succeed without a booking. */
+  /** The steps that booked in the snapshot, and now succeed without a booking. */
   readonly unbooked: readonly ChangedStep[];
   readonly unchecked: readonly UnplayedLine[];
 }
@@ -122,13 +122,13 @@ function booksAgain({ saved }: Explorer, { step: { name }, from }: Transition): 
 function changesMore({ saved, kind }: Explorer, { transition, line, was }: ChangedStep): boolean {
   // An ignored request that now only adds rows may be logging that it was ignored.
   if (was === "ignored") return transition.changes.some((one) => one.kind !== "insert");
-  // The refusal may only have waited for a step that the service no longer has.
+  // The request may have been refused only because it needed an earlier step, which the service no longer has.
   const followsLostStep = ({ after }: SavedState): boolean =>
     String(after.slice(0, -1)) === String(line.after) && after.slice(-1).some((name) => !stepNamed(kind, name));
   return !saved.some((next) => followsLostStep(next) && hasEffect(next.steps[transition.step.name]));
 }
 
-/** A request that no longer books a second time, or beyond a limit, has gained a guard and has lost nothing. */
+/** Whether a step has lost its booking. Skipping a second booking, or one beyond a limit, is a new guard instead. */
 function lacksBooking({ step, outcome, from, mayLackHeadroom }: Transition): boolean {
   const isAgain = from.path.some((one) => one.step.action === step.action && one.outcome === "books");
   return (outcome === "runs" || outcome === "ignored") && !isAgain && !isProbe(step) && !mayLackHeadroom;
@@ -161,7 +161,7 @@ function raisedAnId({ way, action: { request } }: Step): boolean {
 }
 
 function whyUnsent(name: string, step: Step | undefined): Cause {
-  // A GET is a step only while it writes. If the test no longer sends it at all, lost-routes.ts reports that.
+  // A GET counts as a step only if it writes. If the test no longer sends it at all, lost-routes.ts reports that.
   if (step === undefined && name.startsWith("GET ")) return { kind: "stricter", cause: `\`${name}\` no longer writes` };
   if (step === undefined) return { kind: "misfit", cause: `the test has no request for \`${name}\`` };
   if (name.endsWith(TO_LIMIT)) return { kind: "unknown", cause: `\`${step.name}\` reached no limit` };

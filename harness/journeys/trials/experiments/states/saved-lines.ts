@@ -28,7 +28,7 @@ export function savedStatesOf(route: JourneyRoute, kind: ObjectKind): readonly S
   return states[kind.name] ?? Object.entries(states).find(isRenamed)?.[1] ?? [];
 }
 
-/** How the user replaces these saved states by what the service does now. Name the possible harm before this advice. */
+/** Tells the user how to update these states in the snapshot. A message should name the possible harm first. */
 export function howToReplace({ run }: JourneyRoute, saved: readonly SavedState[]): string {
   const lines = [...new Set(saved.flatMap(({ line }) => line ?? []))].sort((one, other) => one - other);
   const where = `${lines.length > 1 ? "lines" : "line"} ${lines.join(", ")} of ${run.facts.snapshot?.name}`;

@@ -8,7 +8,7 @@
  *
  * Free text from the client, such as a memo, makes a new state only if it changes the outcome of another request.
  *
- * At the end, time passes in each state. Every kind of request is then tried once more, and that sequence ends.
+ * Finally, the search adds a wait to each state, and tries each kind of request after it. It goes no deeper from there.
  */
 
 import { firstOfEach } from "../../../../core/grouped.ts";
@@ -34,7 +34,7 @@ export interface StateNode {
 export interface Search {
   readonly states: readonly StateNode[];
   readonly bound: string | undefined;
-  /** If a bound has ended the search: it has still tried each request in each state that this many steps reach. */
+  /** Set if a bound cut the search short. Up to this many steps deep, it has tried each request in each state. */
   readonly depth?: number | undefined;
 }
 

@@ -1,6 +1,6 @@
 /**
  * Finds requests that seem to do harm: they pay for a finished or reopened object again, or pay more than its total.
- * These signs only raise a question. many-uses.ts has the experiments that make such a question needless.
+ * These signs only raise a question, unless an experiment in many-uses.ts shows that the bookings are intended.
  */
 
 import { rounded } from "../../../../core/rounded.ts";
@@ -31,18 +31,18 @@ export interface SecondBooking {
   /** Describes the harm. The placeholder `EFFECT` stands for the table or the call that was affected. */
   readonly words: string;
   /**
-   * The answer in `routes` that forbids the behaviour, such as `once per :id`. Undefined if the object was reopened:
-   * the request may then rightly set the status again, so only `secondUse`, which is about the booking, fits.
+   * The answer in `routes` that forbids the behaviour, such as `once per :id`. Undefined if the object was reopened.
+   * The request may then rightly set the status again, so the user needs `secondUse`, which forbids only the booking.
    */
   readonly answer: string | undefined;
-  /** Set if the booking equals a number of the object, which may be a price and not a debt. */
+  /** Set if the booked amount equals a number stored in the object, which may be a unit price and not a debt. */
   readonly mayBePrice?: boolean;
 }
 
 /** Column names that suggest an amount owed. A match can make Idemproof ask the user, but never makes a route pass. */
 const OWED = /total|amount/i;
 
-/** Lists each sign, because an experiment may excuse a repeat and leave its sum too high. */
+/** Lists all signs of harm, because an experiment may show that a repeat is intended while its sum is too high. */
 export function secondBookingsOf(explorer: Explorer, transition: Transition): readonly SecondBooking[] {
   if (transition.outcome !== "books" || transition.sent.isScheduled) return [];
   const repeat = repeatIn(transition);
@@ -70,7 +70,7 @@ function repeatIn({ from: { path }, step, moves: all }: Transition): Repeat | un
     );
   const earlier = path.findLast((one) => sharedWith(one).length > 0);
   if (earlier === undefined) return undefined;
-  // A refund may take another way than its payment, such as store credit for a card payment.
+  // A refund may use another table or provider, such as store credit for a card payment. So also match by amount.
   const sizes = earlier.moves.flatMap(({ amount }) => (amount ? Math.abs(amount) : []));
   const takesBack = (later: Transition): boolean =>
     reverses(later, earlier) || later.moves.some(({ amount = 0 }) => sizes.includes(Math.abs(amount)));
@@ -119,7 +119,7 @@ function afterFinish(
     const words = `${again}, although ${stateInWords(finished, finished.to)}`;
     return { transition, earlier, moves, words, answer: `once per ${partsNaming(transition)}` };
   }
-  // A call without an amount, such as a mail, rightly reports each change of the status.
+  // Only effects with an amount count here. It is right to send an email, for example, for each change of status.
   const [[reopener], amounts] = [finishing.map(reopenerOf), moves.filter(({ amount }) => amount !== undefined)];
   if (!reopener || amounts.length === 0) return undefined;
   const words = `${again}. In between, \`${reopener.step.name}\` did not undo the first effect`;
@@ -246,8 +246,8 @@ function mayBeBill(explorer: Explorer, transition: Transition): boolean {
 }
 
 /**
- * Whether the test books this object twice itself, or each request gets something of its own: an item from a stock, or
- * a new object, such as an order.
+ * Whether the object seems to be sold many times: the test itself books it twice, or each request takes an item from a
+ * stock or creates a new object, such as an order.
  */
 function isSale({ sender }: Explorer, { step, moves }: Transition): boolean {
   const { object, peers, request } = step.action;

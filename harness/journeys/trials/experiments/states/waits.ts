@@ -1,6 +1,6 @@
 /**
- * Lets time pass as one step of a search: the stored times move back, and the timed jobs that change such objects run.
- * A request can then meet an expired object, as a late notice of a payment meets its cart.
+ * A wait is a step of the search of states. It moves the stored times back, and runs the timed jobs on the object's
+ * table. The next request can then find the object expired, as when a payment notice arrives after its cart's deadline.
  */
 
 import { firstOfEach } from "../../../../core/grouped.ts";
@@ -14,7 +14,7 @@ import { jobRunsOn, type ObjectAction, type ObjectKind } from "./object-kinds.ts
 import type { Position } from "./position.ts";
 import { savedStatesOf } from "./saved-lines.ts";
 
-/** A later deadline is often a date that the test chooses. A wait would pass it in some runs, and not in others. */
+/** Only deadlines within a day cause a wait. A later one is often a fixed date, which only some runs would pass. */
 const AGES_OF_DEADLINES = AGES.slice(0, 2);
 
 /**
@@ -30,10 +30,10 @@ export async function sendWait(
   const { target, jobs = [] } = route;
   const due = jobRunsOn(route, kind.name).filter(({ dueAfter }) => dueAfter?.words === age?.words);
   const passed = deadlinesIn(route, from).map((ms) => AGES_OF_DEADLINES.find((one) => ms <= one.ms)?.ms ?? Infinity);
-  // The snapshot may name a longer wait than a deadline needs now, as for one at midnight.
+  // Keep a wait that the snapshot lists, even if a shorter one would do now. The time until midnight varies by run.
   const isSaved = savedStatesOf(route, kind).some(({ after }) => after.includes(name));
   if (!age || (due.length === 0 && !passed.some((ms) => (isSaved ? ms <= age.ms : ms === age.ms)))) return undefined;
-  // No timer may fire on the aged rows during a later step. Polls go on, because they may do the work of requests.
+  // Hold the timed jobs, so that none changes the aged rows in a later step. Polls go on: requests may need them.
   const waitingJobs = jobs.flatMap(({ job }) => (job.kind === "polls" ? [] : job));
   const aged = { ...afterTime(from.checkpoint, target.origin.first, age.ms, route.all), waitingJobs };
   let { before, settled } = await runJob(route, POLLS, aged);
@@ -43,7 +43,7 @@ export async function sendWait(
   return { ...request, before, settled, after: settled, changes, steps: [] };
 }
 
-/** For each deadline that the requests on the object have set: how far ahead it was, in milliseconds. */
+/** For each deadline that a request on the object has set, returns the milliseconds from that request to it. */
 function deadlinesIn(route: JourneyRoute, { trail }: Position): readonly number[] {
   return trail
     .filter(({ role }) => role === "creator" || role === "action")
