@@ -175,7 +175,7 @@ test("the verdict is printed even if the reports cannot be written", async () =>
   const { code, stdout, stderr } = await idemproof([
     ...["check", join(directory, "run", "history.ndjson"), "--report-dir", full],
   ]);
-  expect(stdout).toMatch(/\nERROR .* checks? hold.*\n$/);
+  expect(stdout).toMatch(/\nERROR .* until then \d+ routes: \d+ passed.*\n$/);
   expect(stderr).toContain(`the reports cannot be written to ${full}`);
   expect(code).toBe(2);
 });

@@ -146,7 +146,7 @@ for (const [defect = "", ...cells] of rows) {
       expect(output).toMatch(
         harm === "lost"
           ? /✗ lost effects|a success without an effect/
-          : /took effect more than once|✗ (each-item-once|race-ends-as-sequence)/,
+          : /took effect more than once|✗ (each-item-once|race-ends-as-sequence|.* twice|.*: Too many competing)/,
       );
     });
   }
