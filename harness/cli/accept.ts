@@ -23,7 +23,7 @@ interface Options {
   readonly report?: string;
 }
 
-/** A known failure has a line of several hundred characters. */
+/** Printed lines are cut to this length, because the entry of a known failure has several hundred characters. */
 const LINE_MAX = 160;
 
 export function acceptCommand(): Command {
@@ -76,7 +76,7 @@ async function decisionsOn(finding: NumberedFinding, word: string, { only, reaso
     throw usage(`no setting answers ${finding.number}. Its text says what to change`, [finding]);
   const decisions: Decision[] = [];
   const asks = word === "" && dialog.isAsking;
-  // A word answers for the subjects that offer it. The others stay open.
+  // Apply the answer only to the subjects for which it is a choice. The other subjects stay unanswered.
   const offering = subjects.filter((one) => finding.allAnswers.some((it) => it.subject === one && it.word === word));
   for (const subject of only ?? (offering.length > 0 ? offering : subjects)) {
     const answers = finding.allAnswers.filter((one) => one.subject === subject);
@@ -94,7 +94,7 @@ async function decisionsOn(finding: NumberedFinding, word: string, { only, reaso
   return decisions;
 }
 
-/** A question about a route also takes the answers that it does not list, such as `once per :id`. A number may differ. */
+/** Also takes a listed answer with another number, and an unlisted answer for a route, such as `once per :id`. */
 function answerFor(typed: string, answers: readonly Answer[], finding: NumberedFinding): Answer {
   const listed = answers.find(({ word }) => word.toLowerCase() === typed.toLowerCase().replaceAll(" ", "-"));
   if (listed) return listed;
@@ -134,7 +134,7 @@ function answerLines(answers: readonly Answer[]): readonly string[] {
 
 function changeLines({ path, removed, added }: Change): readonly string[] {
   const lines = [...removed.map((line) => `- ${line}`), ...added.map((line) => `+ ${line}`)];
-  // The other lines of a file of known failures only say what was tested.
+  // For a file of known failures, print only the failures. Its other lines only record what was tested.
   const entries = lines.filter((line) => line.includes('"invariant":'));
   return ["", path, ...(entries.length > 0 ? entries : lines).map((line) => truncated(line, LINE_MAX))];
 }

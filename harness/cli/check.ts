@@ -100,7 +100,7 @@ async function withKnownOfTarget({ report, judgement }: StoredRun, paths: Option
   return withKnown(judgement && known && hasRoutes ? reportOf(judgement, known) : report, known);
 }
 
-/** `accept` reads the saved report. Its numbers differ from today's if a failure has become known since. */
+/** Warns if `accept`, which reads the saved report, numbers findings differently, as when one has become known. */
 async function numbersNotice(report: Report, history: string): Promise<string | null> {
   const path = join(dirname(history), "report.json");
   const saved = await readReport(path).catch(() => report);

@@ -1,3 +1,3 @@
 #!/usr/bin/env node
-/** The command. The build makes it start the bundle instead: see `dev/bundle.mjs`. */
+/** The entry point of the CLI. In the build, it loads the bundle instead: see `dev/bundle.mjs`. */
 import "./start.ts";

@@ -1,6 +1,6 @@
 /**
- * `run --update-routes`. It changes no verdict: it answers no open question, and keeps each line for which the
- * run fails or asks.
+ * `run --update-routes` updates the snapshot, but changes no verdict. It answers no open question, and keeps each saved
+ * line that causes a failure or a question.
  */
 
 import { routeGroupsOf, saveSnapshots } from "../api/reports/save-snapshots.ts";

@@ -4,7 +4,7 @@ import { RecentMap } from "./recent-map.ts";
 const TEXTS_MAX = 500;
 const CHARACTERS_MAX = 8 * 1024;
 
-/** Remembers the result for each object, for as long as that object lives. Only its first call uses `others`. */
+/** Memoises `compute` by the identity of `key`, in a `WeakMap`. Only the first call for a key uses `others`. */
 export function onceFor<Key extends object, Value, Others extends unknown[] = []>(
   compute: (key: Key, ...others: Others) => Value,
 ): (key: Key, ...others: Others) => Value {

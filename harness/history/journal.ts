@@ -21,7 +21,7 @@ export class Journal implements AsyncDisposable {
   #waitingBytes = 0;
   readonly #listeners = new Set<(event: Event) => void>();
 
-  /** `onEvent` is called synchronously for each event passed to `record`. A worker writes to another `file` than `path`. */
+  /** `onEvent` is called synchronously for each `record`. A worker passes a `file` to write in place of `path`. */
   constructor(path: string, onEvent?: (event: Event) => void, file = path) {
     if (onEvent !== undefined) this.listen(onEvent);
     this.path = path;

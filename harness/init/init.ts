@@ -109,7 +109,7 @@ async function initWith(
     const hasTest = Object.values(mapIn(given.partial?.value, ["journeys"])).some(runsTest);
     if (options.recordVariable !== undefined && !hasTest)
       throw new Failure("usage", "found --record-variable without --record-command, expected --record-command too");
-    // Beside the draft of a test that failed, --record-port names the port of that test, and starts no new recording.
+    // If a draft remains from a failed test, --record-port names that test's port, and starts no new recording.
     if (options.record && options.recordPort !== undefined && hasTest && isDraft(given.partial?.text ?? ""))
       return initWith(words, { ...options, record: false }, dialog, handOver);
   }

@@ -1,4 +1,4 @@
-/** What each engine hands to the report, beside its rows of the scorecard. */
+/** The findings that each engine passes to the report, in addition to its rows of the scorecard. */
 
 import type { Question } from "../model/run/footprint.ts";
 import { plainPlaces } from "../model/run/plain-places.ts";

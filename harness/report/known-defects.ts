@@ -103,7 +103,7 @@ export function isSame(now: Seen, then: Seen): boolean {
   return isSameDeed(now, then) && (now.harm === undefined || now.harm === then.harm || isAlike(now.cause, then.cause));
 }
 
-/** Whether a list of this run's defects has that defect. */
+/** Whether `defects` contains `defect`. Both must come from the same run. */
 export function isAmong(defects: readonly Defect[], defect: Defect): boolean {
   const fields = ["invariant", "scenario", "operation", "trial", "wrong", "differs"] as const;
   return defects.some((one) => fields.every((field) => one[field] === defect[field]));

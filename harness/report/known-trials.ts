@@ -148,8 +148,8 @@ function playedIn({ routes = [] }: Report): readonly PlayedTrial[] {
 }
 
 /**
- * Whether the entry's own trials have passed. A repair may remove some of them, but another failure of the route may
- * also have ended them early. So a route that still fails must have played them all.
+ * Whether a known failure is fixed. If its route no longer fails, one passed trial of the entry is enough, because a
+ * repair may remove trials. Otherwise all must pass, because the route's failure may have ended them early.
  */
 export function isFixedIn(report: Report, entry: KnownFailure): boolean {
   const { operation, trials = [] } = entry;
@@ -158,7 +158,7 @@ export function isFixedIn(report: Report, entry: KnownFailure): boolean {
   return failuresOn(report, operation).length > 0 ? trials.every(isPassed) : trials.some(isPassed);
 }
 
-/** The trials whose result replaces the entry: they have passed, or show its harm again. Other harm may hide it. */
+/** The trials that passed, or that show the entry's harm again. A trial with other harm may hide the entry's harm. */
 export function decidedIn(report: Report, entry: KnownFailure): readonly string[] {
   const again = failuresOn(report, entry.operation).filter(({ wrong }) => wrong?.some((one) => covers(entry, one)));
   const played = retestedIn(report, entry.operation);
@@ -166,7 +166,7 @@ export function decidedIn(report: Report, entry: KnownFailure): readonly string[
   return [...passedIn(report, entry.operation), ...foundAgain];
 }
 
-/** An undecided trial has no stable name in the report, so it may be any trial of its route. */
+/** The route's passed trials. Empty if any trial is undecided, because the report has no stable name for that one. */
 function passedIn(report: Report, route: string | undefined): readonly string[] {
   const { cells = [], trials = [] } = report.routes?.find((row) => row.route === route) ?? {};
   if (cells.some((cell) => cell.trials.some(({ result }) => result === "undecided"))) return [];

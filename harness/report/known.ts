@@ -154,7 +154,7 @@ function sorted(names: readonly string[]): string[] {
   return [...new Set(names)].sort();
 }
 
-/** A run that ended early has left something untested. To accept that would let a later run end early, and pass. */
+/** The reasons that may be saved as known. An early end is excluded, or later runs could end early and still pass. */
 export function acceptableReasons({ reasons }: Report): string[] {
   return reasons.filter((reason) => !reason.startsWith("the run ended before "));
 }

@@ -13,13 +13,13 @@ export interface Answer {
   readonly when: string;
   /** The route, table, or call that it is about. */
   readonly subject: string;
-  /** The line for the target file. `known` writes the known failures instead, and the others the snapshot. */
+  /** The line to add to the target file. Answers without one edit the known failures (`known`) or the snapshot. */
   readonly line?: string | undefined;
 }
 
 interface Numbered {
   readonly number: number;
-  /** One for each word. A question about several subjects has the others in `allAnswers`. */
+  /** One answer for each distinct word. `allAnswers` has one for each word and subject. */
   readonly answers: readonly Answer[];
   readonly allAnswers: readonly Answer[];
 }
@@ -77,7 +77,7 @@ function answersToFailure({ lead: { route, operation = "" } }: ToldCause): reado
 
 const INTENDED = { word: "intended", when: "if you intend this change" };
 
-/** Answers with different meanings get letters in place of a word that they would share, and then show their lines. */
+/** Lists a question's answers. If a word would have two meanings, each gets a letter instead, and shows its line. */
 function answersToQuestion(question: Warning): readonly Answer[] {
   const all = (question.joins ?? [question]).flatMap(({ name = "", choices, repeat, changedRoute }): Answer[] => [
     ...choices.map((choice) => ({ ...choice, word: wordOf(choice.line), subject: name })),
@@ -91,8 +91,8 @@ function answersToQuestion(question: Warning): readonly Answer[] {
 }
 
 /**
- * The value of a setting if that is made of words, such as `once-per-user`. Otherwise its name, such as `ignore`, and
- * a number too: `comesBackMs=60000`. Empty if a shell would need quotes.
+ * The answer word for a setting: its value if that is text, such as `once-per-user`, or else its name, such as
+ * `ignore`. A number gives both: `comesBackMs=60000`. Empty if the word would need shell quotes.
  */
 function wordOf(line: string): string {
   const [, inner] = /^"?(?:journeys|dependencies)\.[^.]+\.(\w+)/.exec(line) ?? [];

@@ -32,7 +32,7 @@ export interface RunContext {
   readonly state: {
     /** The plan of each trial, keyed by the trial's marker (its unique `${operation}` value). */
     readonly trialPlans: Map<string, TrialPlan>;
-    /** True during an experiment inside a trial, whose steps are no part of that trial's trace. */
+    /** True while a trial runs a side experiment, whose steps must stay out of the trial's trace. */
     isUntraced?: boolean;
     /** Left out if the target file has no `rules`. */
     readonly rules?: { brokenNow(signal: AbortSignal): Promise<readonly BrokenRule[]> };

@@ -113,7 +113,7 @@ export interface RunningTarget {
   readonly useReadyOf?: (start: NonNullable<TargetFile["start"]>) => void;
   /** The CPU time that a replica has used, by default the first. Absent or null if the system does not report it. */
   readonly cpuMs?: (replica?: number) => number | null;
-  /** The present process groups of the replicas and workers. Absent if `folder` is. */
+  /** Lists the current process groups of the replicas and workers. Absent if `folder` is absent. */
   readonly groups?: () => readonly number[];
   /** Says which replica has ended, or null while all run. Always null for a target that Idemproof did not start. */
   readonly ended: () => string | null;

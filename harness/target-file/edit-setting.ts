@@ -46,7 +46,7 @@ function dotted([key, value]: Setting): readonly Setting[] {
   return isSection ? Object.entries(value).flatMap(([name, one]) => dotted([`${key}.${name}`, one])) : [[key, value]];
 }
 
-/** Changes the value where the file has it, and else adds a line. Each try must change only this value. */
+/** Replaces the value in place, or else adds a line. An edit is used only if it changes no other setting. */
 function withValue(text: string, [key, given]: Setting): string | undefined {
   const path = isDottedKey(key) ? pathOf(key) : [key];
   const settingsIn = (some: string): unknown => withDottedKeys(keysIn(some));
@@ -99,7 +99,7 @@ function isJson(text: string): boolean {
   return isYamlMap(contents) && contents.flow === true;
 }
 
-/** The parser knows no line that ends in CR alone. Each offset stays as it is. */
+/** Replaces each lone CR with LF, because the parser does not take it for a line end. Offsets stay the same. */
 function documentOf(text: string) {
   return parseDocument(text.replace(/\r(?!\n)/g, "\n"));
 }

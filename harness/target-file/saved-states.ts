@@ -67,8 +67,8 @@ export function readStates(
 }
 
 /**
- * Writes the lines of the `seen` objects. An object keeps its old lines if a run fails or asks for them, so an update
- * accepts no regression. If `isComplete` is set, the other objects are removed. Comments stay with their lines.
+ * Writes the lines of the `seen` objects. Old lines that cause a failure or a question are kept, so an update accepts
+ * no regression. If `isComplete` is set, the other objects are removed. Comments stay with their lines.
  */
 export function withStates(
   text: string,

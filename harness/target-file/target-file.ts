@@ -80,7 +80,7 @@ export function parseTarget(
   return target;
 }
 
-/** The first mistake that an edit adds. It reads no variable and no other file, so only the difference has a meaning. */
+/** The first mistake that an edit adds. Old ones are ignored, as this check reads no variables or other files. */
 export function newMistakeIn(before: unknown, after: unknown): string | undefined {
   const [old = [], now = []] = [before, after].map((input) => {
     const value = asMeant(withDottedKeys(withLongContract(input)), targetForm());

@@ -32,10 +32,10 @@ export interface Change {
   readonly added: readonly string[];
 }
 
-/** The new content of each file. Nothing is written until every decision has found its place. */
+/** The new content of each file, by path. No file is written until all decisions have been applied to these drafts. */
 type Drafts = Map<string, Buffer>;
 
-/** `path` is that of `report`, whose history lies beside it. */
+/** Applies the decisions, and returns the changed lines. `path` is the report's file, with its history beside it. */
 export async function accept(report: Report, path: string, decisions: readonly Decision[]): Promise<readonly Change[]> {
   const target = await targetOfReport(reportsIn(report)[0] ?? report);
   if (target === undefined)
@@ -101,7 +101,7 @@ async function write(path: string, bytes: Buffer): Promise<Change | []> {
   return { path: shownPath(path), removed, added };
 }
 
-/** Each of the `others` cancels only one line, because two settings may have equal lines. */
+/** `lines` minus `others`. Each of the `others` removes only one line, because two settings may have equal lines. */
 function surplusOf(lines: readonly string[], others: readonly string[]): readonly string[] {
   const rest = [...lines];
   for (const line of others) if (rest.includes(line)) rest.splice(rest.indexOf(line), 1);

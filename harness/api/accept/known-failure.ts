@@ -8,7 +8,7 @@ import type { Report } from "../../report/report.ts";
 import type { ToldCause } from "../../report/reporters/failures/told-causes.ts";
 import { knownIn } from "../reports/report-file.ts";
 
-/** `text` is the content of the file at `path`, if that exists. The note leads the line, for those who review it. */
+/** `text` is the content of the file at `path`, if any. `note` comes first in each entry, so reviewers see it. */
 export function withKnownFailure(
   path: string,
   text: string | undefined,

@@ -1,4 +1,4 @@
-/** Writes what one route does today into the text of a snapshot. The lines of other routes stay as they are. */
+/** Writes the current behaviour of one route into the text of a snapshot. The lines of other routes stay unchanged. */
 
 import type { ObjectStates, StateStep } from "../../model/run/object-states.ts";
 import { repeatsIn, stateToSave } from "../../model/run/observed-snapshot.ts";
@@ -11,13 +11,13 @@ import { withSavedStates } from "../../target-file/saved-states.ts";
 import { updatedSnapshot } from "../../target-file/updated-snapshot.ts";
 import { logsIn } from "../reports/save-snapshots.ts";
 
-/** `groups` has the routes of one journey. `later` accepts a repeat that runs again, and `intended` any other change. */
+/** `groups` has one journey's routes. The answer `later` accepts a repeat that runs again, `intended` other changes. */
 export function withTodaysBehaviour(old: string | undefined, groups: readonly RouteGroup[], answer: Answer): string {
   const ways = groups.filter(({ facts }) => facts.route === answer.subject);
   const isAccepted = answer.word === "later";
   const isOfRepeat = isAccepted || ways.some(({ facts }) => facts.savedRepeat);
   const seen = { route: withoutEnvironment(answer.subject), effects: isOfRepeat ? repeatsIn(ways) : [], isAccepted };
-  // A snapshot without `logs` would excuse every table that looks like a log.
+  // A new snapshot must list its `logs`. Otherwise later runs would excuse every table that looks like a log.
   const text = updatedSnapshot(old, [seen], false, old === undefined ? logsIn(groups) : undefined);
   const { states = {} } = parseSnapshot(text);
   const changed = isAccepted ? [] : ways.flatMap(({ facts }) => facts.objects ?? []).filter((one) => one.hasLostGuard);
@@ -25,7 +25,7 @@ export function withTodaysBehaviour(old: string | undefined, groups: readonly Ro
   return withSavedStates(text, states, new Map([...Object.entries(states), ...today]));
 }
 
-/** Takes the changed steps of the route, and the changed steps that lead to them, such as one that reopens an order. */
+/** Updates the `saved` lines with the route's changed steps, and changed steps that lead to them, such as a reopen. */
 function linesOf({ states }: ObjectStates, saved: readonly SavedState[] | undefined, route: string) {
   if (saved === undefined) return states.map(stateToSave);
   const isOwn = (step: StateStep): boolean => step.route === route && step.was !== undefined;

@@ -15,10 +15,10 @@ import { isWithin, pathFrom, withoutLinks } from "../../service/sandbox/paths.ts
 import { copyProject, type ProjectCopy } from "../../service/sandbox/project-copy.ts";
 import type { ServerOptions } from "../../service/server-options.ts";
 
-/** The base keeps these ignored files, and its tests. Any other may be a build result of the branch, which it must not run. */
+/** Git-ignored files that the base keeps, besides tests. Others are removed: they may be the branch's build output. */
 const SETTINGS = /(^|\/)\.(env|npmrc)[^/]*$|\.(json|ya?ml|toml|ini|cfg|conf|env|properties|pem|key|crt|py)$/;
 const PACKAGE_FOLDERS = ["node_modules", ".yarn", "vendor"];
-/** With these settings, Git would write into the user's repository, or skip files. */
+/** Turns off the Git settings that would make the checkout write into the user's repository, or skip files. */
 const PLAIN_INDEX = ["core.splitIndex", "core.fsmonitor", "core.sparseCheckout"].flatMap((one) => [
   "-c",
   `${one}=false`,
@@ -86,7 +86,7 @@ export class BaseFolder {
     mkdirSync(join(this.root, folder), { recursive: true });
   }
 
-  /** `links` are the paths that the target file asks to link, and `ofTests` the words of its journeys. */
+  /** Removes Git-ignored files. Keeps packages, settings, the linked paths `links`, and files named in `ofTests`. */
   #removeBuildResults(links: readonly string[], ofTests: readonly string[]): void {
     const ignored = this.#git(["ls-files", "-z", "--others", "--ignored", "--exclude-standard", "--directory"]);
     for (const entry of ignored.split("\0").filter(Boolean)) {
@@ -126,7 +126,7 @@ function withWholeRepository(target: Target, { root, changed }: GitChanges) {
 /** Adds the scripts that only the branch has, because the branch's target file may call them. */
 function addScripts(ofBase: string, ofBranch: string): void {
   const [old, now] = [ofBase, ofBranch].map((path) => orElse(() => JSON.parse(readFileSync(path, "utf8")), undefined));
-  // The package manager runs these by itself.
+  // Skip lifecycle scripts such as `postinstall`, because the package manager would run them automatically.
   const added = Object.entries(now?.scripts ?? {}).filter(([name]) => !/^(pre|post|install$)/.test(name));
   if (old === undefined || added.every(([name]) => name in (old.scripts ?? {}))) return;
   writeFileSync(ofBase, JSON.stringify({ ...old, scripts: { ...Object.fromEntries(added), ...old.scripts } }, null, 2));

@@ -17,7 +17,7 @@ const LOCK_FILES: readonly (readonly [RegExp, string?])[] = [
   [/^uv\.lock$/, "uv sync --frozen"],
   [/\.lockb?$|^requirements.*\.txt$/],
 ];
-/** These name the packages of a project without a lock file. */
+/** The files that list the packages if a project has no lock file. */
 const MANIFESTS: typeof LOCK_FILES = [[/^package\.json$/, "npm install --no-audit --no-fund"], [/^pyproject\.toml$/]];
 /** One step of a shell command that only installs packages. */
 const INSTALL_STEP =
@@ -47,7 +47,7 @@ export function packageFoldersIn(folder: string, depth = 3): readonly string[] {
   const entries = orElse(() => readdirSync(folder, { withFileTypes: true }), []);
   return entries.flatMap((entry) => {
     const path = join(folder, entry.name);
-    // Git may track these two.
+    // Skip these two package folders, because they may be committed to Git.
     if (entry.name === "vendor" || entry.name === ".yarn") return [];
     if (isPackageFolder(path)) return path;
     return entry.isDirectory() && entry.name !== ".git" && depth > 1 ? packageFoldersIn(path, depth - 1) : [];
@@ -61,7 +61,7 @@ export function withoutPackageSteps(install: string | undefined): string | undef
 
 /** Returns a command that installs the packages of these lock files, and then runs `start.install`. */
 export function freshInstall(locks: readonly ChangedLock[], root: string, install: string | undefined): string {
-  // `start.install` may call its package manager in another way, so it gets its chance after an error.
+  // Run `start.install` even if one of these steps fails, because it may call the package manager in another way.
   const steps = locks.flatMap(({ file, command }) =>
     command ? `(cd ${shellWord(join(root, dirname(file)))} && ${command})` : [],
   );

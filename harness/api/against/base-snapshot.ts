@@ -1,4 +1,4 @@
-/** Where the snapshot lacks a route, or no longer fits the test, the merge base shows what that route did before. */
+/** Uses the merge base's behaviour as the snapshot for routes whose saved entry is missing or does not fit the test. */
 import { isDeepStrictEqual } from "node:util";
 import { snapshotObstacles } from "../../journeys/judge/scorecard.ts";
 import { observedSnapshot } from "../../model/run/observed-snapshot.ts";
@@ -8,7 +8,7 @@ import type { DescribedTarget } from "../../model/target/target.ts";
 
 type Snapshot = ReturnType<typeof observedSnapshot>;
 
-/** Lists the tested routes about which the snapshot says nothing, or nothing that fits. */
+/** Lists the tested routes whose entry in the snapshot is missing, or no longer fits the test. */
 export function unsavedRoutes(groups: readonly RouteGroup[], { file }: DescribedTarget): readonly string[] {
   const lacking = groups.filter((group) => {
     const { journey, route, isUnsaved, isUnfinished } = group.facts;

@@ -13,7 +13,7 @@ export interface Judged {
   readonly report: Report;
 }
 
-/** A trial that passes once on the base may still fail there by chance. */
+/** How often the base plays a trial. A failure that depends on timing may not show the first time. */
 const TIMES = 2;
 
 interface Wanted {
@@ -40,7 +40,7 @@ export async function baseWorkOf(
     const { route, isUnfinished, missingSnapshot, lostRoutes = [] } = group.facts;
     const own = isUnfinished ? [] : openCellsOf(group);
     const needed = own.flatMap(({ situation, needsTrials }) => (needsTrials ? situation : []));
-    // Any play may have met the obstacle, such as a late write. So the base needs as many plays to meet it too.
+    // An obstacle to a pass, such as a late write, may come from any trial. So the base plays all tested cells too.
     const played = group.obstacles.some((one) => one !== missingSnapshot) ? cellsOf(group) : [];
     const situations = [...needed, ...played.flatMap(({ situation, trials }) => (trials.length > 0 ? situation : []))];
     return [
@@ -51,12 +51,12 @@ export async function baseWorkOf(
   const checks = open.filter((id) => id !== "journey");
   const keyed = (report.routes ?? []).flatMap(({ route, key }) => (key && checks.length > 0 ? route : []));
   const { selections = [] } = judgement.history;
-  // Only a route that is played shows the obstacles of its journey.
+  // If a journey tested no route, play one anyway. Otherwise the base would not report that journey's obstacles.
   const spares = selections.flatMap(({ selection, withoutRoute }) =>
     withoutRoute?.length ? selection.unchanged.slice(0, 1) : [],
   );
   const again = {
-    // Each trial is a failure of its own, because only its own result on the base makes it old.
+    // List each trial as a separate failure, because it counts as old only if that same trial fails on the base.
     failures: trials.map((trial) => [{ ...trial, cells: trial.cells.slice(0, 1) }]),
     checkedRoutes: keyed,
     cells: [

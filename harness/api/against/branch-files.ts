@@ -8,7 +8,7 @@ import type { Target } from "../../model/target/target.ts";
 import { serviceDirectory } from "../../service/sandbox/copy-extent.ts";
 
 export interface BranchFiles {
-  /** The tests, and the new files and other tests that they import. Code that they share with the service is not. */
+  /** The tests, and the new files and other tests that they import. Excludes code shared with the service. */
   readonly tests: readonly string[];
   /** The new files that the target file names, apart from the code that `start` runs as the service. */
   readonly others: readonly string[];

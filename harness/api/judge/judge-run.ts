@@ -75,7 +75,7 @@ function journeyVerdict(recorded: History, run: RunHistory): ScenarioVerdict {
   // A journey that ended early cannot pass. Its failures count, because a trial is recorded only when complete.
   if (history.scenario.isCutShort && verdict.result !== "fail") return { ...skipped(history), reconciliation };
   const reasons = verdict.result === "skip" ? [unrunCheckReason(invariant, verdict)] : inconclusiveReasons([check]);
-  // Its requests must be sound too, as in any scenario. For example, most of them must get a response.
+  // Also apply the checks that every scenario's requests get. For example, most of them must have a response.
   const ofRequests = scenarioVerdict(history, [], new Set(), reasons);
   const result = combine([weight(check), ofRequests.result]);
   const repeat = result === "inconclusive" ? ofRequests.repeat : undefined;

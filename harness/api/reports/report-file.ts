@@ -19,7 +19,7 @@ import { hiddenCharactersIn } from "./hidden-characters.ts";
  */
 export const REPORT_BYTES_MAX = 64 * 1024 * 1024;
 const FORMAT = reportSchema.shape.format.value;
-/** Matches a Markdown fence, whose line `editedJson` names. */
+/** Matches a Markdown code fence. A file with one goes to `editedJson`, whose error gives the line number. */
 const FENCE = /^ *(```|~~~)/m;
 const WRITE_AGAIN = "delete it and write it again with `idemproof known --save`";
 

@@ -35,7 +35,7 @@ export interface SettingChange {
 
 export interface Present {
   readonly inputs: RunInputs;
-  /** Where the service may read a variable. */
+  /** The code to search for the names of environment variables that the service may read. */
   readonly code: MigrationCode;
 }
 

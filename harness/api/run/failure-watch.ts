@@ -55,7 +55,7 @@ export interface WatchChoices {
   readonly failOnLimits: boolean;
   readonly known: readonly KnownFile[] | undefined;
   readonly triesScripts?: boolean;
-  /** With `--against`: any failure may be old, and each wrong trial must be compared with the merge base. */
+  /** Set with `--against`. Any failure may then be old, so each failed trial must be compared with the merge base. */
   readonly hasBase?: boolean;
 }
 

@@ -78,7 +78,7 @@ export class JourneyEngine {
     await allOrNone([first.signal, budget.signal], (signal) => [runUntil(signal)]);
   }
 
-  /** A repeat of the scenario does not get `own`. */
+  /** Plays the journeys. `own` applies only to the first play, and not when the scenario is repeated. */
   play(
     stage: Stage,
     scenario: Scenario,

@@ -17,7 +17,7 @@ export function withRecordedCode(judgement: Judgement, { target, secrets, journa
   if (result === "pass" || history.run === null || target.file.start === undefined) return judgement;
   const report = reportOf(judgement);
   const sources = [
-    // Known failures may split a cause, so each of its trials may lead a finding.
+    // Record the code of every trial. `--known` may split a cause, and any trial may then be the one that is shown.
     ...toldCauses(report).flatMap((cause) => [sourceOf(cause), ...cause.others.map(({ route }) => route?.source)]),
     ...(report.weakEvidence ?? []).flatMap((one) => one.joins ?? one).map(({ repeat }) => repeat?.source),
     ...(report.since?.unrunWrites ?? []).map(({ file, line }) => [{ file, line }]),

@@ -17,7 +17,7 @@ export interface RepeatOptions {
   readonly progress: Progress;
   /** The run has known failures. After a failure, the other scenarios may then still decide the exit code. */
   readonly knowsFailures?: boolean;
-  /** The caller wants only what the run has seen, so an open verdict is no reason to repeat a scenario. */
+  /** Set if the caller needs only the run's observations. No scenario is then repeated to reach a verdict. */
   readonly needsNoVerdict?: boolean;
 }
 

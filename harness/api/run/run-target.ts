@@ -232,7 +232,7 @@ async function runOnce(
   const { directory } = part;
   const { bail = false, failOnLimits = false } = choices;
   const since = choices.against === undefined ? undefined : part.target.since;
-  // The service has stopped before the base says which failures are new, and old ones need no script.
+  // Do not minimise with `--against`. Only new failures need it, and the service stops before those are known.
   const minimises = !since && (choices.minimise ?? minimisesByDefault());
   let watch: FailureWatch;
   const conclude = async (judgement: Judgement): Promise<FinishedRun | null> => {

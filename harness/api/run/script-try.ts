@@ -1,4 +1,4 @@
-/** Tries one draft: it must exit with 1, and with 0 when it sends its requests as the baseline did. */
+/** Tests a draft reproduction script. It must exit with 1, and with 0 if it sends its requests like the baseline. */
 import { isRace, type ScriptDraft } from "../../report/scripts/draft.ts";
 import { scriptOf } from "../../report/scripts/script-text.ts";
 import { runScript, type ScriptEnd } from "./script-process.ts";

@@ -11,7 +11,7 @@ import { openStage, type Stage } from "../../operations/run/stage.ts";
 /** Keeps the ids and times of earlier runs and of workers apart, so that one history can hold them all. */
 export interface Numbering {
   readonly runId: string;
-  /** The zero of the history's clock, on the monotonic clock of the machine. */
+  /** The value of the machine's monotonic clock that the history records as time 0. */
   readonly zeroMicros: number;
   readonly idPrefix: string;
   readonly lastAttempt: number;

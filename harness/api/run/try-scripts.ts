@@ -41,7 +41,7 @@ export async function withTriedScripts(judgement: Judgement, setting: Setting): 
   // Each failure of a journey has the same scenario. The script of an operation needs no environment for faults.
   const stage =
     (causes[0]?.lead.route && stages.find(({ state }) => state.plans.has(causes[0]?.lead.scenario ?? ""))) || stages[0];
-  // The clock of a resumed run began before this process.
+  // A resumed run's clock includes the earlier runs, so limit `from` to the start of this process.
   const budget = { from: Math.max(0, performance.now() - stage.now() / 1000), until: until - WIND_DOWN_MS };
   await using trier = new Trier(stage, new ScriptLimits(budget, setting.size.takesTurns === true));
   const drafts = causes.map(({ lead }) =>

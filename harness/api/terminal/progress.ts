@@ -131,7 +131,7 @@ function shareOf({ done, left }: CellCount): number {
   return done / (done + left);
 }
 
-/** Routes take turns, so most of them finish late. The share of the cells shows the progress until then. */
+/** Shows progress as the share of finished cells. Routes are tested in turns, so most of them finish late. */
 function cellsText(count: CellCount, text: string): string {
   const { routes, leftMs = 0 } = count;
   const finished = routes.done > 0 ? `, ${routes.done} of ${counted(routes.all, "route")} finished` : "";

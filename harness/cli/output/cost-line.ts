@@ -1,4 +1,4 @@
-/** The last line of `npm start`: the latency that a key adds on the reference. It never changes the exit code. */
+/** The last line of `npm start`: the latency that a key adds in the reference service. It changes no exit code. */
 import { ownCommand } from "../../api/own-command.ts";
 import { backendsOf } from "../../api/run/backends.ts";
 import type { RunChoices } from "../../api/run/run-target.ts";
@@ -11,7 +11,7 @@ import type { Source } from "../../model/run/replay-settings.ts";
 import type { Target } from "../../model/target/target.ts";
 import type { Backends } from "../../service/backend.ts";
 
-/** A run with one of these options is not the whole job, has a time limit, or prints for a program. */
+/** These options turn the line off, because the run is then partial, has a time limit, or prints JSON. */
 const NOT_WITH = ["quick", "only", "except", "route", "shard", "since", "against", "budgetMs", "json"] as const;
 
 type Choices = Partial<RunChoices> & { readonly json?: boolean };

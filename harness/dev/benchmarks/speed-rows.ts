@@ -1,4 +1,4 @@
-/** The rows of `npm run bench:speed`: what each one runs, and which seconds it takes from that run. */
+/** The rows of `npm run bench:speed`: what each one runs, and which time of that run it measures. */
 import { spawnSync } from "node:child_process";
 import { closeSync, openSync } from "node:fs";
 import { readFile } from "node:fs/promises";
@@ -38,7 +38,7 @@ export type Side = (folder: string) => Promise<Sample>;
 
 export interface Row {
   readonly title: string;
-  /** The highest ratio that is good enough, if the other build is 0.11.0. */
+  /** The highest acceptable ratio of this build's time to that of release 0.11.0. */
   readonly goal: number;
   readonly before: Side;
   readonly after: Side;
@@ -129,9 +129,9 @@ function lastFinding(run: Run): Side {
     const found = await findingsOverTime(historyIn(folder));
     const last = found.findings.at(-1);
     if (last === undefined) throw new Error(`the run in ${folder} has no finding: give a target file that fails`);
-    // The values at the end of a title depend on the trial.
+    // Remove the values in brackets at the end of a title, because they differ between trials.
     const findings = new Map(found.findings.map(({ title, seconds }) => [title.replace(/ \(.*\)$/, ""), seconds]));
-    // The budget decides which cells a run completes, so the findings take their place.
+    // Compare findings in place of cells, because which cells a run completes depends on its budget.
     const cells = new Map([...findings.keys()].map((title) => [title, "found"]));
     return { seconds: last.seconds, cells, findings, details: `${details}\n${findingsTable(found)}` };
   };

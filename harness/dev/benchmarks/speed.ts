@@ -67,7 +67,7 @@ async function lineOf(row: Row, folder: string): Promise<string> {
   return `${[...figures, first ? cells : "-"].map((one) => one.padStart(8)).join("")}  ${row.title}`;
 }
 
-/** A faster run may reach more findings within its budget, which must not count against it. */
+/** The run's time. With findings, counts only those that all runs have, since a faster run may reach later ones. */
 function secondsOf({ seconds, findings }: Sample, all: readonly Sample[]): number {
   if (findings === undefined) return seconds;
   const shared = [...findings].filter(([title]) => all.every((one) => one.findings?.has(title)));

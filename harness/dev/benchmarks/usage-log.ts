@@ -7,7 +7,7 @@ import { appendFileSync, readFileSync } from "node:fs";
 import { isMainThread } from "node:worker_threads";
 
 export interface Usage {
-  /** With its threads, but without the service and the stores. */
+  /** The CPU time of the process and its threads. Excludes the service and the stores. */
   readonly cpuSeconds: number;
   /** How often journeys read the database, apart from the round trips that restore it. */
   readonly readings: number;

@@ -53,7 +53,7 @@ for (const [user, amount] of [["alice", 1999], ["bob", 450]])
   };
 }
 
-/** The lines for two false failures that docs/reference/limits.md describes. */
+/** The settings that suppress two false failures, which docs/reference/limits.md describes. */
 function answersFor({ NOISE, NAMES, SHAPE, MECHANISM }: Axes): Mutant["service"]["answers"] {
   const hasUnknownLog = NOISE === "request-log" && NAMES === "opaque";
   const takesNextFreeRow = MECHANISM === "lease" && (SHAPE === "voucher" || SHAPE === "status");

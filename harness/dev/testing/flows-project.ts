@@ -99,7 +99,7 @@ export function flowsProject(isFixed: boolean, journey: object = {}): Record<str
   return { "server.mjs": SERVER, "smoke.mjs": SMOKE, "target.yaml": JSON.stringify({ name, start, journeys }) };
 }
 
-/** Keeps its data in JSON files. Unless FIXED is set, an order trusts the cart's check, and a ticket that of its hold. */
+/** A shop with its data in JSON files. Unless FIXED is set, orders do not recheck the stock, nor tickets the seats. */
 const FILE_SHOP = `import { randomUUID } from "node:crypto";
 import { mkdirSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { createServer } from "node:http";

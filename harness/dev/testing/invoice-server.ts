@@ -10,7 +10,7 @@ type Route = (sql: Sql, input: Body & { id: string; user: string }) => Promise<u
 const has = (defect: string): boolean => (process.env["DEFECTS"] ?? "").split(",").includes(defect);
 const [OPEN, PAID, VOID] = has("harmless") ? [7, 3, 9] : [1, 2, 4];
 const PRICE = has("harmless") ? 9600 : 2400;
-/** A long loan has its limit in the code, so that only its repeats can show that limit. */
+/** With `long`, the limit is a constant and not a column, so Idemproof can find it only by repeating the request. */
 const LOAN_LIMIT = has("endless") ? 99 * PRICE : has("long") ? PRICE : "worth";
 
 const pool = new pg.Pool({ connectionString: process.env["DATABASE_URL"] });

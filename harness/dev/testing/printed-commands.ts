@@ -6,7 +6,7 @@ import { COMMANDS } from "../../cli/commands.ts";
 
 /** A name that breaks each command that does not quote it. */
 export const ODD_NAME = `Ann's "new" $shop; (2)`;
-/** A command ends with its line, its backticks, or the two spaces before a remark. */
+/** Matches a printed command. It ends at the end of the line, at a backtick, or at the two spaces before a remark. */
 const PRINTED = /(?:npx idemproof|node \S*main\.js|`idemproof(?= \w+ -)) (.+?)(?= {2}|`|$)/gm;
 
 /** Expects that `text` has commands, and that the parser takes each. Resolves to all of their arguments. */

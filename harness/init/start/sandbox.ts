@@ -69,7 +69,7 @@ export async function withInitBlocks(cause: Failure, given: Given): Promise<Fail
   if (target === null) return cause;
   const ofService = new Failure(cause.code, cause.wording, { cause, service: { at: "request" } });
   const whole = (await withBlocks(ofService, target)) as Failure;
-  // A test that sent no request has called its own fixed address. Opening the sandbox to it would be the wrong repair.
+  // If no request was recorded, the test used a hard-coded address. Do not advise allowing that in the sandbox.
   const isSilent = causesOf(cause).some((one) => one instanceof FailedTest && one.requests.length === 0);
   if (isSilent && whole.blocks.every(({ subject }) => isLocal(subject) && !STORE_ADDRESS.test(subject))) return cause;
   if (sandboxNotes(target).length === 0) return whole;

@@ -14,7 +14,7 @@ import { evaluated, verbatim } from "./step.ts";
 export interface WorkflowFile {
   /** Relative to the root of the repository. */
   readonly path: string;
-  /** What follows each name in this workflow, such as `-billing`. Empty for the first service of a repository. */
+  /** The suffix of the workflow's names, such as `-billing`. Empty for the first service of a repository. */
   readonly suffix: string;
 }
 

@@ -56,7 +56,7 @@ function pullRequestJob(project: CiProject, source: PackageSource, file: Workflo
     steps: [
       checkoutStep(project, selects ? { "fetch-depth": 0 } : {}),
       ...runSetup(project, source),
-      // No later run can read a cache that the temporary branch of a merge queue has saved.
+      // Save no cache in a merge queue, because later runs cannot read the cache of its temporary branch.
       ...withCache(project, file, run, "github.event_name != 'merge_group'"),
       uploadStep(project, "idemproof", "reports"),
     ],
@@ -141,7 +141,7 @@ function uploadStep({ folder }: CiProject, name: string, path: string): Step {
 }
 
 function withCache(project: CiProject, { suffix }: WorkflowFile, step: Step, savesIf: string): readonly Step[] {
-  // Each service has its own keys. It would otherwise restore the newest cache, which may hold only another's migration.
+  // Give each service its own cache keys. Otherwise it could restore a cache with only another service's migration.
   const prefix = `idemproof${suffix}-\${{ runner.os }}-`;
   const cache = cacheOf(project, prefix);
   return [

@@ -17,7 +17,7 @@ import { containsZero } from "./report/key-cost.ts";
 import { underLoad } from "./rounds.ts";
 import { TargetBench } from "./target-bench.ts";
 
-/** Gives 100 samples of each class, as the first round of a whole bench does. */
+/** This load gives 100 samples of each request class, as the first round of a full bench does. */
 const LOAD = { rate: 125, durationMs: 1_600, pace: "constant" } as const;
 const CLASSES = ["baseline", "first-use"] as const;
 

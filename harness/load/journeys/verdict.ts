@@ -224,7 +224,7 @@ function limitsOf({ changes, reader, roles, plays, journeys, stage }: ReadyJourn
         ? []
         : ["no route promises to take effect once, so none got a duplicate: write `once` in `routes`"]),
     ],
-    // The records of keys are how the service prevents duplicates, so leaving them out is no gap.
+    // Uncounted idempotency key records are only a detail. They prevent duplicates, and are not effects.
     details: notCounted(true),
     watched: {
       tables: [...new Set(sites.flatMap(({ kind, place }) => (kind === "calls" ? [] : place)))].sort(),

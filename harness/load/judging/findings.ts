@@ -47,7 +47,7 @@ export const NO_FINDINGS: Findings = {
   blindSpots: [],
 };
 
-/** The evidence of a violation that only counts or rules show. */
+/** Empty evidence, for a violation that was found by a count or a rule, and so has no requests to show. */
 export const NO_REQUESTS = { key: null, attempts: [], history: null, page: null };
 
 export function together(one: Findings, other: Findings): Findings {

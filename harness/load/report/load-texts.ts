@@ -46,7 +46,7 @@ export function recoveryText({ recovery, recoveryMs }: Disruption): string {
   return recoveryMs < 50 ? "at once" : clockText(recoveryMs);
 }
 
-/** The notes that do not limit the result. The last one says what no load of this kind tests. */
+/** The notes that do not limit the result. The last one says what this kind of load never tests. */
 export function detailsOf({ load, details = [] }: LoadReport): readonly string[] {
   const untested = load.isOfJourneys
     ? "a load sends no races between routes and no other payload under a used key, and looks for no untested routes"

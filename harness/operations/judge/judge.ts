@@ -26,7 +26,7 @@ export function judgeQuietly(recorded: RunHistory, invariants: readonly Invarian
   return judgementOf(history, scenarios, all, invariantsOfRun(history.run, invariants));
 }
 
-/** The verdict of each scenario, the history with what was learnt about its writes, and the reasons of a search or a rule. */
+/** Returns each scenario's verdict, the history with its analysed writes, and why a search or rule is inconclusive. */
 export function judgeOperations(
   recorded: RunHistory,
   invariants: readonly Invariant[],

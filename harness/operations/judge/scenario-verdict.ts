@@ -59,8 +59,8 @@ export function judgeScenario(
 }
 
 /**
- * Adds what the requests show to the results of the checks, such as that a fault never fired. The `given` reasons come from a
- * check of the other engine.
+ * Combines the results of the checks with problems in the requests themselves, such as a fault that never fired.
+ * `given` has further reasons for an inconclusive result, from the journey engine's check.
  */
 export function scenarioVerdict(
   history: History,

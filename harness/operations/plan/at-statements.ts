@@ -66,7 +66,7 @@ export function atStatements(
   );
 }
 
-/** Reads what the faults have left, and then retries the operations that have begun. */
+/** Reads the effects after the faults, and then retries the operations that have begun. */
 export function readAndRetried(attempts: readonly AttemptPlan[]): readonly Step[] {
   return [{ do: "observe" }, { do: "persist", attempts, only: "begun" }, { do: "send", attempts, only: "begun" }];
 }

@@ -1,4 +1,4 @@
-/** Steps around requests that hold their keys: a fault at their replica, and the retries that take the keys over. */
+/** Plan steps for requests that have claimed their keys: a fault at their replica, and retries that take over. */
 
 import type { FaultStep } from "../../model/run/fault.ts";
 import { assumedLeaseMs } from "../../model/run/retry-policy.ts";

@@ -14,7 +14,7 @@ const BAILED = { skip: "left out, because --bail ended the run at its first fail
 export interface BudgetWatch {
   /** Aborts when a failure ends the run. Absent without `--bail`. */
   readonly bail?: AbortSignal | undefined;
-  /** The part of a budget that the failures so far need after the last scenario. */
+  /** The time to reserve after the last scenario for processing the failures found so far. */
   reservedMs?(budgetMs: number): number;
 }
 

@@ -13,11 +13,11 @@ import type { RunSize } from "./plan-context.ts";
 
 /** More environments can wait for more leases in parallel. A quick run uses fewer, because each takes time to start. */
 const FAULTY_ENVIRONMENTS_MAX = { usual: 3, quick: 2 };
-/** The spare environments of a full run without jobs. Any other run gets one: it is short, or may start slowly. */
+/** How many spare environments a full run gets. Quick runs get one, as do runs with jobs, which may start slowly. */
 const SPARES_MAX = 2;
 /**
- * If the first replica starts within this time, the run gets the spare environments. With a slower start, they would
- * cost more time than they save. A longer run saves more, and faults in jobs spend most time waiting.
+ * The run gets spare environments only if its first replica starts within this time. Otherwise they cost more time than
+ * they save. The limit is higher for longer runs, and for runs with jobs, whose faults mostly wait.
  */
 const CHEAP_START_MS = { quick: 2_000, usual: 4_000, withJobs: 8_000 };
 

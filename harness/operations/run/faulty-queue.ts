@@ -115,8 +115,8 @@ export function rankOfWork({ isLong }: Scenario, isExpected: boolean, mayEndEarl
 }
 
 /**
- * Only one environment can run the network faults. If there are many environments, that one leaves the scenarios of a
- * lower rank to the others, unless they need a network fault.
+ * Only one environment can inject network faults. If there are many, that one leaves scenarios with a rank below 2 (see
+ * `rankOf`) to the others, unless they need a network fault.
  */
 export function roleAmongMany({ name }: Stage): Role {
   return name === LINKED_STAGE ? { leaves: (one) => !one.usesLinks && rankOf(one) < 2 } : {};

@@ -120,7 +120,7 @@ class Runner {
     }
   }
 
-  /** Runs work that has no steps, and sends its own requests and injects its own faults. */
+  /** Runs `work`, which sends its own requests and injects its own faults in place of following a plan's steps. */
   async runOwn(work: (context: ScenarioContext) => Promise<void>): Promise<void> {
     this.#stage.running.supervision?.follow(this.#watch);
     await this.#untilReady();

@@ -1,4 +1,4 @@
-/** The warning that the service has ended by itself. */
+/** Formats the warning that the service has crashed. */
 import type { ReportedCrash } from "../../model/run/service-crash.ts";
 import { fewNames } from "./few-names.ts";
 

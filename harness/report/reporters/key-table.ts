@@ -24,10 +24,10 @@ const MAIN = [
   "expired-retention",
 ];
 
-/** The situations whose short names do not explain their results. Reports use those names as ids, so they stay. */
+/** Descriptions for situations whose ids do not explain their results. Reports use the ids, so those cannot change. */
 const SITUATIONS: Readonly<Record<string, string>> = {
   "equal-spellings": "a retry with the same JSON, written differently",
-  // The trials see effects, and not keys. A route may also be safe after its key is deleted.
+  // The trials observe effects, and not when a key is deleted. A retry may still be safe after that.
   "expired-retention": "how long a retry has no second effect",
 };
 

@@ -44,12 +44,12 @@ export function questionLines(question: Warning, number?: number): readonly stri
   ];
 }
 
-/** Ends the first line of a finding, because scripts match the start of that line. */
+/** Formats a finding's number. It goes at the end of the first line, because scripts match that line's start. */
 export function numberText(number: number | undefined): string {
   return number === undefined ? "" : `  [${number}]`;
 }
 
-/** Aligns the answers behind their meanings. If one is wider than the terminal, each gets a line of its own. */
+/** Prints each answer after its description, in two columns. If one line is too wide, all answers use two lines. */
 export function answerLines(answers: Warning["choices"], width = Infinity): readonly string[] {
   const whenWidth = Math.max(0, ...answers.map(({ when }) => when.length)) + 1;
   const aligned = answers.map(({ when, line }) => `  ${`${when}:`.padEnd(whenWidth)} ${line}`);

@@ -4,7 +4,7 @@ import type { Report } from "../report.ts";
 
 export function resumeText({ routes = [] }: Report): string {
   const leftMs = routes.reduce((sum, one) => sum + (one.leftMs ?? 0), 0);
-  // Whole minutes would make a short time several times too long.
+  // Show short times in seconds, because rounding them to a minute would overstate them several times.
   const time =
     leftMs < 90_000
       ? counted(10 * Math.ceil(leftMs / 10_000), "second")

@@ -62,7 +62,7 @@ export function routeRows(report: Report): readonly RouteRow[] {
     )?.problem;
     return harm ?? (report.known && broken.size > 0 ? `breaks the contract (${[...broken].join(", ")})` : undefined);
   };
-  // A route that only takes part in known failures has the same mark, whatever else fails the run.
+  // Whether a route is undecided only as a race partner in known failures. Other failures do not change its mark.
   const isBesideKnown = ({ route, obstacles, doubts, cells = [] }: ReportedRoute): boolean => {
     const shared = failing.filter((one) => one.route?.partners.includes(route));
     const isOpen = obstacles || doubts || cells.some(({ state }) => state === "undecided" || state === "fail");
@@ -146,13 +146,13 @@ export function testedLines(report: Report): readonly string[] {
 }
 
 /**
- * The one count of a run's work. With operations, a scenario is one trial of each route that it tests. Undefined for a
- * report without a scorecard.
+ * The number of trials in a run. With operations, a scenario counts as one trial for each route that it tests.
+ * Undefined for a report without a scorecard.
  */
 export function trialsIn(report: Report): number | undefined {
   const counts = reportsIn(report).flatMap((part) => {
     const cells = (part.routes ?? []).flatMap((one) => one.cells ?? []);
-    // The cells of a journey list a race under both of its routes.
+    // Prefer the judge's count, because a journey's cells list each race twice: once under each route.
     const judged = part.invariants.find(({ id }) => id === "ends-as-clean-sequence")?.checked;
     return cells.length > 0 || isJourneyRun(part) ? judged || cells.flatMap(({ trials }) => trials).length : [];
   });

@@ -28,7 +28,7 @@ export const MEANINGS: Readonly<Record<Mark, string>> = {
   impossible: "cannot occur",
 };
 
-/** The name of the row that explains a result which no route explains. */
+/** The name of an extra row, which is added if no route's row explains the run's result. */
 export const WHOLE_RUN = "the whole run";
 
 const CELL_MARKS: Readonly<Record<CellState, Mark>> = {

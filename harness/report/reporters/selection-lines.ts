@@ -18,7 +18,7 @@ export function selectionLines({ since }: Pick<Report, "since">, isWhole = false
     ...(repeated.length > 0 ? [`tested only with ${trialsOf(since)}: ${routes(repeated)}`] : []),
     ...(untested.length > 0 ? [`not tested: ${routes(untested)}`] : []),
   ];
-  // Beside selected routes, such a change is mostly an import or an old name. New code that writes gets a question.
+  // If routes were selected, unreached changes are mostly imports or old names. New writes raise a question anyway.
   const showsUnreached = unreached.length > 0 && (isWhole || changed.length === 0);
   return [
     ...(fates.length > 0 ? [`unchanged since ${comparedWith(since)}, so ${fates.join("; ")}`] : []),

@@ -7,7 +7,7 @@ import { RESPONSE } from "../../model/run/wrong-place.ts";
 import type { Case } from "./case.ts";
 import { type Deed, type Entry, isAt, isChange, isLock, isStatement, type Subject } from "./timeline.ts";
 
-/** More steps stay only if they have a remark, or are requests, responses, or faults. */
+/** Beyond this many rows, a step is shown only if it has a remark, or is a request, a response, or a fault. */
 const STEPS_MAX = 10;
 /** The maximum number of identical steps to show from a loop or a poll. */
 const EQUAL_STEPS_MAX = 2;
@@ -38,7 +38,7 @@ export function foldedAroundHarm(
     // Show each write together with the end of its transaction.
     for (const end of isChange(deed) ? deeds : []) if (end.deed.step === deed.end) folded.delete(end.entry);
   }
-  // Time that passes after the last step that matters has no part in the harm.
+  // Collapse time jumps after the last shown step, because they did not contribute to the harm.
   const last = deeds.findLast(({ entry }) => !folded.has(entry))?.index ?? Infinity;
   for (const entry of entries.slice(last)) if (entry.type === "ageing") folded.add(entry);
   return folded;

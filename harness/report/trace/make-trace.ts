@@ -20,7 +20,7 @@ const WAIT_MICROS_MIN = 3_000;
 /** What an engine knows about a failure, beyond its recorded steps. */
 export interface Diagnosis {
   readonly remarks: readonly Remark[];
-  /** The steps of a fault-free request that never happened. */
+  /** The steps that a fault-free request takes, but that are missing from the failed trial. */
   readonly missing?: readonly Deed[];
   /** Selects the rows to collapse in a long trace. */
   readonly fold?: typeof foldedAroundHarm;

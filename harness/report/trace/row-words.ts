@@ -21,7 +21,7 @@ const BODY_CHARACTERS_MAX = 100;
 /** A body up to this length is printed again, because it is more informative than "the same body". */
 const SHORT_BODY_CHARACTERS = 20;
 const VALUE_CHARACTERS_MAX = 60;
-/** The keys of a trial are random, so their ends are enough to tell them apart. */
+/** How many trailing characters of a key to show. Keys are random, so that is enough to tell them apart. */
 const TRIAL_KEY_CHARACTERS = 12;
 const FIELDS_MAX = 3;
 const MAKERS_MAX = 2;
@@ -163,7 +163,7 @@ function responseWords(
   const twin = earlier.find(
     ({ one }) => one.attempt.key === attempt.key && (attempt.key !== null || isSameTarget(one, request)),
   );
-  // If a trial has left wrong data, two bodies differ mostly in ids and times, which explain nothing.
+  // If the stored data is wrong, do not compare the bodies. They mostly differ in ids and times, which is noise.
   const isCompared = twin && body.text.length > BODY_CHARACTERS_MAX && (!route || route.places.includes(RESPONSE));
   const notes = isCompared ? bodyChanges(twin.body.text, body.text, labelOf(twin.one)) : [];
   const result = cut(body.text.slice(0, 4 * BODY_CHARACTERS_MAX).replace(/\s*\n\s*/g, " "), BODY_CHARACTERS_MAX);

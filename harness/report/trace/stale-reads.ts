@@ -44,7 +44,7 @@ export function isIncrement({ step }: Deed<TracedStatement>): boolean {
 
 type Overtaken = Pick<StaleRead, "read" | "missed">;
 
-/** Finds the reads after which a rival changed their table, and whose writes no condition stopped. */
+/** Finds stale reads: a rival changed the table after the read, and no condition stopped the reader's later writes. */
 function overtakenReads(deeds: readonly Deed[]): readonly Overtaken[] {
   const statements = deeds.filter(isStatement);
   const endOf = ({ step, end = step }: Deed): number => end.endedAt ?? Infinity;
@@ -55,7 +55,7 @@ function overtakenReads(deeds: readonly Deed[]): readonly Overtaken[] {
     const own = deeds.filter((one) => isSameActor(one, read));
     if (/ for (key )?share\b/.test(text) || (isOfJob && !rowsOf(read.step))) return [];
     const later = own.filter(({ step }) => step.at > at);
-    // A request may insert its row first, and commit it only if the read finds no other.
+    // Earlier writes count too: a request may insert its row first, and commit only if the read finds no other row.
     const isChecked = (one: Deed): boolean => rowsOf(read.step) === 0 && isAt(one, read.step.reads) && endOf(one) > at;
     const decided = [...later, ...own.filter(isChecked)];
     if (!isOfJob && later.some((one) => isStatement(one) && wasStopped(one) && canSee(read.step, one.step))) return [];

@@ -1,4 +1,4 @@
-/** The comparisons and remarks of steps that the traces of both engines share. */
+/** Functions that compare the steps of a trace and add remarks to them. Both engines use them. */
 import { keyOf, movesMoney } from "../../model/run/outbound.ts";
 import { hasSucceeded } from "../../model/run/responses.ts";
 import type { TracedCall, TracedStatement } from "../../model/run/trace.ts";

@@ -15,15 +15,15 @@ import { listenersOf } from "../sandbox/listeners.ts";
 export interface Question {
   /** Brings the polling timers of an idle process forward by this time. Each fires once at most. */
   readonly skipMs?: number;
-  /** Asks for `recurring`, and goes on counting the turns of the timers. */
+  /** If set, the process keeps counting how often each timer fires and sends something, and returns `recurring`. */
   readonly learns?: boolean;
-  /** The sites of the polling timers, if they are new to the process. */
+  /** The code locations of the polling timers. Sent only if the process does not have this list yet. */
   readonly polls?: readonly string[];
 }
 
 export interface Idle {
   readonly isBusy: false;
-  /** The time until the next timer that is no poll. */
+  /** The time until the next timer fires, not counting polling timers. */
   readonly timerMs: number;
   /** The time until the next poll, before any skip. */
   readonly pollMs: number;
@@ -36,14 +36,14 @@ export interface Idle {
   readonly peers: readonly number[];
 }
 
-/** `recurring` has the sites whose timers have sent something at most of their turns. */
+/** `recurring` lists the code locations of the timers that sent something most of the times that they fired. */
 export type Answer = (Idle | { readonly isBusy: true }) & { readonly recurring?: readonly string[] };
 
-/** How long to remember that a process has no hook. A look at all processes takes some milliseconds. */
+/** How long to cache the result that a process has no hook. Checking all processes takes some milliseconds. */
 const UNHOOKED_MS = 2_000;
 
 export class ClockSockets implements Disposable {
-  /** The sites of the timers that count as polls. */
+  /** The code locations of the timers that count as polls. */
   polls: readonly string[] = [];
   readonly #folder: string;
   readonly #groups: () => readonly number[];
@@ -58,7 +58,7 @@ export class ClockSockets implements Disposable {
     this.#groups = groups;
   }
 
-  /** The sockets of all processes. Empty if one has no hook, or has reached a foreign server, which may call back. */
+  /** The sockets of all processes. Empty if one has no hook, or has contacted an outside server that may call back. */
   names(): readonly string[] {
     if ([...this.#peers.values()].includes(false)) return [];
     const names = orElse(() => readdirSync(this.#folder), []).filter((name) => name.endsWith(".clock"));
@@ -77,7 +77,7 @@ export class ClockSockets implements Disposable {
     return this.#checked.areAll ? names : [];
   }
 
-  /** Ask each process one question at a time. One that has ended counts as busy, and a paused one does not answer. */
+  /** Send only one question at a time to a process. An exited process counts as busy. A paused one does not answer. */
   ask(name: string, question: Question): Promise<Answer> {
     const open = this.#open.get(name) ?? this.#connect(name);
     const { socket, told } = open;
@@ -85,7 +85,7 @@ export class ClockSockets implements Disposable {
     return new Promise((resolve) => {
       const end = (data: unknown): void => {
         socket.off("data", end).off("close", end);
-        // The process may have started a child before its first answer.
+        // Check the process list again, because the process may have started a child before its first answer.
         if (told === undefined) this.#checked.id = "";
         const answer = (Buffer.isBuffer(data) && parseJson(String(data))) as Answer | undefined;
         resolve(

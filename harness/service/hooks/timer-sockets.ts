@@ -40,7 +40,7 @@ const LIST_MS = 2_000;
 
 export class TimerSockets {
   readonly folder: string;
-  /** Counts the turns of the schedule. Jobs that are woken while another one runs belong to the same turn. */
+  /** Counts the rounds of fired jobs. A job that is fired while another one runs belongs to the same round. */
   #round = 0;
   #awake = 0;
 

@@ -51,7 +51,7 @@ export function mayAccess(path: string, mode: number): boolean {
   }, false);
 }
 
-/** Opens a file for `read`, and closes it afterwards. Throws if the file cannot be opened. */
+/** Opens a file, calls `read` with it, and closes it. Throws if the file cannot be opened. */
 export function withOpenFile<Value>(path: string, read: (descriptor: number) => Value): Value {
   const descriptor = openSync(path, "r");
   try {

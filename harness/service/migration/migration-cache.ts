@@ -122,7 +122,7 @@ export class MigrationCache {
           ? "a file or a package that it uses has changed"
           : "a key of `start` or the date has changed";
     const advice = this.#scope === undefined ? "" : ". With start.migrate.inputs, only the files that you name count";
-    // A changed file is the usual reason, and needs no action.
+    // Usually a file has changed, which needs no action. So show that reason only as a progress step.
     const say = this.#changedVariable !== undefined || advice ? sayOnce : this.#options.onStep;
     if (await hasArchives(dirname(note))) say(`the migration runs again, because ${reason}${advice}`);
   }

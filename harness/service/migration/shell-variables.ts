@@ -35,9 +35,9 @@ const COMPRESSED = /\.(jar|war|zip|pex|pyz|phar)$/;
 const SOURCE = /\.(java|kts?|scala|go|rs|cs|py|php|properties|ya?ml|toml|conf|xml|sql)$/;
 /** SQL can read a variable only through a placeholder, or a command of `psql`. Its other words are names of columns. */
 const VARIABLE_IN_SQL = /\$\{?[a-z_][\w.:-]*|\\(getenv|set|!) .*/gi;
-/** A name such as `LAST` is also a common word, which most large texts contain. */
+/** Matches a one-word name such as `LAST`. It needs a stricter search, because most large texts contain the word. */
 const ONE_WORD = /^[a-z\d]+$/i;
-/** The letters up to which a name may occur inside other words by chance. */
+/** A name with at most this many letters may occur inside other words by chance. */
 const SHORT_NAME = 5;
 /** Lock files are not searched. They list thousands of words and read no variable. */
 const LOCK_FILE = /lock(\.json|\.yaml)?$|\/go\.sum$/;
@@ -80,7 +80,8 @@ function namedInProject(names: readonly string[], { settings, files, project }: 
 
 /**
  * Whether the text mentions the variable in any form. For `SHOP_SEED_SIZE`, that includes `shop.seed-size`,
- * `shopSeedSize`, the prefix "SHOP_", and `seed_size` in a section `shop`. One word in another case counts only as a key.
+ * `shopSeedSize`, the prefix "SHOP_", and `seed_size` in a section `shop`. A one-word name in different letter case
+ * counts only as a config key.
  */
 function isSpelled(name: string, text: string): boolean {
   const words = name.split(/[\W_]+/).filter(Boolean);
@@ -111,8 +112,8 @@ function namedInTrees(names: readonly string[], trees: readonly string[]): strin
 }
 
 /**
- * In the source of a package, one word counts only where it is read from the environment. In a compiled program, a
- * short name must stand alone, but a longer one counts anywhere, because compilers may join strings.
+ * In the source of a package, a one-word name counts only where it is read from the environment. In a binary, a short
+ * name must stand alone, but a longer one counts anywhere, because compilers may join strings.
  */
 function hasName(bytes: Buffer, name: string): boolean {
   if (!bytes.includes(name)) return false;

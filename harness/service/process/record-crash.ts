@@ -1,4 +1,4 @@
-/** Writes a crash of the service into the history, with the last error of its log. A judge reads no files. */
+/** Writes a crash of the service into the history. Includes the log's last error, because a judge reads no files. */
 import { readFileSync } from "node:fs";
 import { dirname, relative } from "node:path";
 import { stripVTControlCharacters } from "node:util";
@@ -9,7 +9,7 @@ import { exitInWords } from "./exit-in-words.ts";
 import { isErrorLine } from "./log-errors.ts";
 import type { KeptProcess } from "./reaper.ts";
 
-/** An earlier error is unlikely to have ended the process. A stack trace with a dumped client still fits. */
+/** How many final log lines to search. Enough for a stack trace with an object dump. Earlier errors rarely matter. */
 const LAST_LINES = 300;
 const ERROR_CHARACTERS_MAX = 200;
 

@@ -12,13 +12,13 @@ export interface Watch {
   isDisturbed(): boolean;
   ended(replica: number): void;
   returned(replica: number): void;
-  /** A replica or a worker has ended by itself, with or without a fault. Only one watch learns of it. */
+  /** Called when a replica or worker crashes, with or without a fault. Only one watch is called for each crash. */
   crashed?(process: KeptProcess): void;
 }
 
 interface Supervised {
   readonly replicas: readonly Replica[];
-  /** They restart by themselves. */
+  /** Workers restart by themselves. */
   readonly workers: readonly Worker[];
   readonly reaper: Pick<Reaper, "isEnding">;
 }
@@ -55,7 +55,7 @@ export class Supervision {
     return () => void this.#watches.delete(watch);
   }
 
-  /** The latest watch with a fault knows best which request ran. */
+  /** Reports a crash to the latest watch with a fault, or else the latest watch. Its request is the likeliest cause. */
   #tellCrash(process: KeptProcess): void {
     const watches = [...this.#watches].filter((one) => one.crashed);
     (watches.findLast((one) => one.isDisturbed()) ?? watches.at(-1))?.crashed?.(process);

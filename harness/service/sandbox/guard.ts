@@ -113,7 +113,7 @@ export class Guard {
     if (database !== undefined) return this.#refuse({ kind: "file", path: database }, EACCES);
     const path = paths.find((one) => this.#changesUserFile(one, stopped));
     if (path === undefined) {
-      // An installation may keep its downloads in a database, for later runs.
+      // Do not track an installation's databases (`isOnline`), because they may cache downloads for later runs.
       for (const one of this.#isOnline ? [] : paths)
         if (!isWithin(one, this.#paths)) this.newDatabases.note(one, stopped, this.#since);
       return 0;

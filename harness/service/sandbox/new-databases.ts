@@ -14,14 +14,14 @@ import type { Notification } from "./seccomp.ts";
 
 /** A service may create any number of temporary files. Later ones are not tracked. */
 const FILES_MAX = 10_000;
-/** A file counts as created by a call if its birth is this close to the call. A busy machine may delay the call. */
+/** A file created within this time of a system call is attributed to that call. A busy machine may delay the call. */
 const BIRTH_MS = 1_000;
 const WITHOUT_DATA = /\.(log|pid|lock|sock)$/;
 
 export class NewDatabases {
   /** When the service last opened each path that did not exist. */
   readonly #opened = new Map<string, number>();
-  /** The service has removed or moved an older file. A new database may then hold the only copy of that data. */
+  /** Set if the service has removed or moved an older file. A new database may then hold the only copy of that data. */
   #mayHoldOldData = false;
 
   /** Notes an allowed call on a path outside the run's folders. `since` is the start of the run. */
@@ -48,7 +48,7 @@ export interface FoundDatabases {
   readonly mayHoldOldData: boolean;
 }
 
-/** One environment may create a database, and another one may move the older data into it. */
+/** Shared by all environments, because one may create a database, and another may move the older data into it. */
 let mustKeepAll = false;
 
 /** Names the new databases, and moves them at the exit. Until then, other environments of the run may use them. */
@@ -68,7 +68,7 @@ export function moveAtEnd({ paths, mayHoldOldData }: FoundDatabases): void {
   }
 }
 
-/** A copy would miss the later writes of a process that has the file open. So the file stays on its file system. */
+/** Picks a path on the same file system. A move across file systems copies, and would miss writes to the open file. */
 function newPlaceOf(path: string): string {
   const beside = `${path}.idemproof-${Math.round(performance.timeOrigin)}-${process.pid}`;
   const { HOME = "", XDG_CACHE_HOME = "" } = process.env;

@@ -18,7 +18,7 @@ export interface Policy {
   readonly protectedFiles: readonly string[];
   /** The user's original files to protect. Absent if the process does not run in a copy of the project. */
   readonly userFiles?: UserFiles;
-  /** Allows each connection, as an installation needs. */
+  /** Allows all network connections, which an installation needs. */
   readonly isOnline?: boolean;
 }
 

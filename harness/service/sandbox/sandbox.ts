@@ -153,7 +153,7 @@ async function protectionOf(
     ...(usesGivenServer(options) ? ["other databases on a server that you gave to this run"] : []),
     ...proof.gaps,
   ];
-  // No sandbox covers `start.install` or UDP. Only the gaps of this machine and this command are news.
+  // Mention only the gaps specific to this machine or command. `start.install` and UDP are never covered.
   if (gaps.length > 0) sayOnce(`the sandbox is on. It does not cover ${LIST.format(gaps)}`, gaps);
   return {
     confine: proof.confine,

@@ -32,7 +32,7 @@ export class Preparation {
   #installed: Promise<void> | null;
   #stack: Promise<SharedStack> | null = null;
 
-  /** A worker process gets what the main process has `done`. */
+  /** In a worker process, `done` is what the main process has already installed and migrated. */
   constructor(done?: Prepared) {
     this.ofStart = new StartMigration(done?.started);
     this.#migration = new SharedMigration(done?.migrated);
@@ -66,7 +66,7 @@ export class Preparation {
     );
   }
 
-  /** Runs `start.install` in the user's folder, so that the next run can reuse its downloads. So it has no sandbox. */
+  /** Runs `start.install` in the user's folder, without a sandbox, so that the next run can reuse its downloads. */
   async install(reaper: Reaper, target: Target, options: EnvironmentOptions): Promise<void> {
     const {
       file: { start },

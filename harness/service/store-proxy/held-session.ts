@@ -108,7 +108,7 @@ export interface SessionEvents {
   readonly tap: () => StatementTap | undefined;
   /** `store` is the store's name in the target file. */
   readonly onLogin?: (store: string, database: string) => void;
-  /** The session asks its store for messages, which may then come at any time. */
+  /** Called when the session subscribes to messages from its store, which may then arrive at any time. */
   readonly onListen?: () => void;
   readonly onHeld: (step: Step) => void;
   /**

@@ -7,7 +7,7 @@
 export interface SqlNames {
   readonly reads: readonly string[];
   readonly writes: readonly string[];
-  /** The tables of `writes` in which it looks for rows to change or delete. */
+  /** The tables of `writes` that the statement searches for rows to update or delete. */
   readonly updates: readonly string[];
   readonly calls: readonly string[];
   /**

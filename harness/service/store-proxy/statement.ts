@@ -19,7 +19,7 @@ export interface Statement {
   readonly kind: StatementKind;
   readonly reads: readonly string[];
   readonly writes: readonly string[];
-  /** The tables of `writes` that it inserts into, and does not search. */
+  /** The tables of `writes` that the statement inserts into, and does not search. */
   readonly onlyAddsTo?: readonly string[];
   /** Whether the statement has a function call or syntax whose effect is unknown. */
   readonly touchesAll: boolean;

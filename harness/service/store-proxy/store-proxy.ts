@@ -105,7 +105,7 @@ export class StoreProxy implements AsyncDisposable {
     return this.#isClosed && this.#watcher === null;
   }
 
-  /** Whether a store may send the process a message at any time, as after `LISTEN`, or on a connection that is not read. */
+  /** Whether a store may push a message at any time: after `LISTEN`, or on a connection that the proxy only pipes. */
   get mayNotify(): boolean {
     return this.#hasListened || this.#unread.size > 0;
   }

@@ -6,7 +6,10 @@ type Stores = ReadonlyMap<string, RestorableStore>;
 /** Lists the databases. A `name` is the same in every environment. An `id`, such as a path, may differ. */
 export type Search = () => Promise<readonly { readonly id: string; readonly name: string }[]>;
 
-/** Searches before each read and restore. `open` runs once for each database. Null means that it cannot be restored. */
+/**
+ * Joins the databases that `search` finds before each read or restore. `open` runs once for each database, and returns
+ * null if that one cannot be restored.
+ */
 export function joinedStore(
   search: Search,
   open: (id: string, name: string) => Promise<RestorableStore | null>,

@@ -30,7 +30,7 @@ export const textsOf = onceFor((target: Target): readonly SourceFile[] => {
 const finders = onceFor((target: Target) => lineFinder(textsOf(target)));
 const handlerFinders = onceFor((target: Target) => handlerFinder(textsOf(target)));
 
-/** The folder at which the paths of source lines start. */
+/** The folder to which the paths of source lines are relative. */
 export function rootOf(target: Target): string {
   return repositoryOf(projectOf(target)) ?? projectOf(target);
 }

@@ -10,10 +10,10 @@ import { withoutUnsentSecrets } from "../../model/target/unsent-secrets.ts";
 import { isSecretName, SECRET_VARIABLE } from "../../model/text/secret-names.ts";
 
 export interface Project {
-  /** The folder at which the paths of source lines start. */
+  /** The folder to which the paths of source lines are relative. */
   readonly root: string;
   readonly secrets: readonly string[];
-  /** In milliseconds since 1970. A file that has changed since then may no longer be the code that ran. */
+  /** The run's start, in milliseconds since 1970. A file changed after that may not be the code that ran. */
   readonly startedAt: number;
 }
 
@@ -22,7 +22,7 @@ const FILE_BYTES_MAX = 4 * 1024 ** 2;
 /** A longer line is minified, or holds data. It would tell the reader nothing. */
 const LINE_CHARACTERS_MAX = 1000;
 const SHOWN_CHARACTERS_MAX = 200;
-/** Captures a name, and the text that an assignment, a default, a comparison, or a call gives it. */
+/** Captures a name and the string literal that follows it in an assignment, a default, a comparison, or a call. */
 const NAMED_TEXT = /(?<![\w-])([\w-]+)(?=["'\])]*(?:: ?\w+)? *(?:[:=!|?]+>?|,|\(|or) *[a-z]?(["'`])(.+?)\2)/gi;
 /** Matches a long word with digits and letters, which may be a key under any name. */
 const RANDOM_WORD = /(?<![\w+/-])(?=[\w+/-]*\d[a-z]+\d)[\w+/-]{24,}/gi;
@@ -44,7 +44,7 @@ function linesOf(file: string, { root, startedAt }: Project): readonly string[] 
   return readFileSync(path, "utf8").replaceAll("\t", "  ").split(/\r?\n/);
 }
 
-/** Code and errors may hold secrets that the run has never seen, so their names and shapes count too. */
+/** Redacts the `known` secrets. Code and errors may hold others, so also redacts by variable name and by format. */
 export function withoutSecrets(lines: readonly string[], known: readonly string[]): readonly string[] {
   const named = [...lines.join(" ").matchAll(NAMED_TEXT)].flatMap(([, name = "", , text = ""]) =>
     isSecretName(name, false) || SECRET_VARIABLE.test(name.toLowerCase()) ? text : [],

@@ -7,10 +7,10 @@ import { COPY_BYTES, freeBytes } from "../../../service/machine/free-memory.ts";
 
 /** A worker keeps about two cores busy: one with its own thread, and one with its services and stores. */
 const CORES_OF_WORKER = 2;
-/** Each worker starts the service and records the test. With fewer routes, that costs more time than it saves. */
+/** The fewest routes per worker. With fewer, starting its service and recording the test cost more than it saves. */
 const ROUTES_MIN = 3;
 const USUAL_MAX = 8;
-/** With `--budget`, the time left must be this many times the start and the recording, which a worker repeats. */
+/** Each worker repeats the start and the recording. So use workers only if `leftMs` is this many times `readyMs`. */
 const LEFT_TIMES_MIN = 3;
 
 export interface Room {
@@ -24,7 +24,7 @@ export interface Room {
 /** The default of `--workers`. */
 export function usualWorkers(routes: number, { cores, freeBytes, readyMs, leftMs }: Room): number {
   if (leftMs < LEFT_TIMES_MIN * readyMs) return 1;
-  // The environment of the main process already has its memory.
+  // Add 1 for the main process, whose environment is already running and needs no further memory.
   const most = Math.min(USUAL_MAX, cores / CORES_OF_WORKER, 1 + freeBytes / COPY_BYTES, routes / ROUTES_MIN);
   return Math.max(1, Math.floor(most));
 }

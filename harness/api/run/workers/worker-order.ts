@@ -15,10 +15,10 @@ export interface WorkerOptions extends Pick<EnvironmentsOptions, "size" | "backe
 }
 
 export interface WorkerOrder {
-  /** Without its functions, which cannot be sent. */
+  /** The target without its functions, which cannot be sent to another process. */
   readonly target: Omit<Target, "since" | "sources" | "texts" | "routesInCode">;
   readonly environmentSecrets: readonly string[];
-  /** With `--since`: the new calls in the service's code, of which the worker reports those that run. */
+  /** With `--since`: the calls that were added to the service's code. The worker reports which of them run. */
   readonly newCalls: readonly WatchedCall[] | undefined;
   readonly step: RelatedStep;
   readonly options: WorkerOptions;

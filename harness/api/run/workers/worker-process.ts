@@ -43,7 +43,7 @@ process.on("disconnect", quit);
 if (!process.connected) quit();
 process.on("message", (message: ToWorker) => {
   if (message !== "stop") return void work(message);
-  // The journey writes its routes as soon as the signal aborts.
+  // Abort first: the journey then records its routes at once, before `end` sends the last message.
   controller.abort();
   end("it was stopped");
 });
@@ -111,7 +111,7 @@ function end(error?: string): void {
   hasEnded = true;
 }
 
-/** Sends JSON, because the history gets that too. */
+/** Sends the message as JSON text, so that the main process gets the same values as the history would hold. */
 function send(message: WorkerMessage): void {
   if (!hasEnded) process.send?.(JSON.stringify(message), undefined, undefined, () => undefined);
 }

@@ -18,7 +18,7 @@ import type { Numbering } from "../stages.ts";
 import { machineRoom, usualWorkers } from "./worker-count.ts";
 import type { ToWorker, WorkerOptions, WorkerOrder } from "./worker-order.ts";
 
-/** The attempts of each worker are numbered from a multiple of this. */
+/** Each worker numbers its attempts from its own multiple of this, so that the numbers are unique in the run. */
 const ATTEMPTS_OF_WORKER = 1_000_000;
 /** A stopped worker is killed if it needs longer to send its records, or to exit. Its reaper then cleans up. */
 const STOP_MS = { records: 1_500, exit: 6_000 };
@@ -66,7 +66,7 @@ export class WorkerProcesses implements Workers, AsyncDisposable {
   }
 
   record(event: Event): void {
-    // The other listeners of the journal belong to the trials of this process.
+    // Bypass the journal's listeners, because they expect only the events of this process's own trials.
     this.#setting.stage.journal.recordText(JSON.stringify(event));
     this.#choices.onEvent(event);
   }

@@ -99,11 +99,11 @@ function diskLines(report: BenchReport, colors: Colors): string[] {
 }
 
 function targetLines(target: BenchTarget, report: BenchReport, colors: Colors, isBrief: boolean): string[] {
-  // A difference to a replay would look like a second figure for the cost of a key.
+  // The brief view shows only differences to the baseline. One to a replay could be misread as the cost of a key.
   const compares = !isBrief || target.comparedWith === "baseline";
   const units = compares ? `; differences to ${target.comparedWith}, with 95 % intervals` : "";
   const rows = measuredIn(target.classes).flatMap((one) => classRows(one).slice(0, isBrief ? 1 + Number(compares) : 3));
-  // A user who names a volume expects its figure, or the reason why there is none.
+  // If the user gave a volume, show its disk usage, or the reason why it was not measured.
   const isDiskBrief = isBrief && (target.storage !== null || report.volume.isAssumed);
   const hasGaps = !isBrief || report.result === "inconclusive";
   return [

@@ -58,7 +58,7 @@ export function costTable({ classes, comparedWith }: BenchTarget): Table {
   const counted = measuredIn(classes)
     .filter(({ costs }) => costs !== null)
     .map((one) => (comparedWith === "baseline" ? one : { ...one, costsOfReference: null }));
-  // Has only the costs that were measured for at least one class. Not every target has every store.
+  // Show only the costs that were measured for at least one class, because a target may lack some stores.
   const shown = COSTS.filter((cost) => counted.some(({ costs }) => costs?.[cost] !== undefined));
   const rows = counted.map((one) => [one.class, ...shown.map((cost) => costText(one, cost))]);
   return tableOf(["class", ...shown.map((cost) => COST_NAMES[cost])], rows);

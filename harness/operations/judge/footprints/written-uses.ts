@@ -110,7 +110,7 @@ export function writtenUses(
     const wonAt = witnesses.reduce((first, one) => Math.min(first, one.completedAt), Infinity);
     const isAcceptedAfterDecline = witnesses.length > 0 && hasOvercomeDecline(history, reference);
     const isValid = plain.has(use) && (isAcceptedAfterDecline || !wasDeclined(history, reference));
-    // Lists the fields of `use`. After a spread, V8 gives each object its own shape, and all later loops are slow.
+    // Copy each field of `use` by name. With a spread, V8 gives each object its own shape, which slows later loops.
     return {
       reference,
       operations,

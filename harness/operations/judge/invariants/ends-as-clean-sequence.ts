@@ -1,4 +1,4 @@
-/** Keeps the invariant of journeys in the list. `journeys/judge/` checks it, so this only sees a journey without routes. */
+/** The list entry for the invariant of journeys. It handles only a journey without routes: see `journeys/judge/`. */
 import type { History } from "../../../model/run/history.ts";
 import { type Invariant, JOURNEY_INVARIANT } from "../../../model/run/invariant.ts";
 import { hasRoutes } from "../../../model/run/route-group.ts";

@@ -15,7 +15,7 @@ import { recipeLines } from "./recipe-lines.ts";
 import { type Line, shownFailure } from "./shown-failure.ts";
 import { harmText, type ToldCause } from "./told-causes.ts";
 
-/** Further harms get only their names. */
+/** How many harms are listed with their figures. Later ones are only named. */
 const HARMS_WITH_FIGURES_MAX = 4;
 
 export function triggerLines(cause: ToldCause): readonly Line[] {
@@ -115,7 +115,7 @@ export function adviceLines({ advice, repair }: ReportedViolation): readonly Lin
   ];
 }
 
-/** The repair as one paragraph, without its evidence. One with several steps gets only the first. */
+/** The repair advice as one paragraph, without its evidence. If it has several steps, shows only the first. */
 export function shortAdviceLines(violation: ReportedViolation): readonly Line[] {
   if (violation.advice === undefined) return adviceLines(violation);
   const { title, text, steps } = violation.advice;

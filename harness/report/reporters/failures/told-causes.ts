@@ -33,13 +33,13 @@ export interface ToldCause extends Minimising {
    * The target name to pass to `again`. Null if `again` cannot be used, since it keeps only failures that fail a run.
    */
   readonly target: string | null;
-  /** The route of a described operation. The title of a journey starts with its route already. */
+  /** The route of an operation from the target file. Not set for a journey, whose titles start with the route. */
   readonly routeName?: string | undefined;
   /** The code around the line to change. */
   readonly code?: SourceExcerpt | undefined;
-  /** The number by which `idemproof accept` knows it. */
+  /** The number to pass to `idemproof accept`. */
   readonly number?: number | undefined;
-  /** The run had `--against`, which calls a known failure old. */
+  /** Set with `--against`, where the report says "old" in place of "known". */
   readonly isOld?: boolean;
   /** The part that found this cause, such as `deliveries`. Set only for a target file with several parts. */
   readonly part?: string;

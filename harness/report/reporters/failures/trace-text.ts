@@ -23,9 +23,9 @@ const PLAIN: Paint = { mark: String, fault: String, dim: String };
 const STATEMENT_CHARACTERS = { wanted: 100, most: 160 };
 /** Longer limits for a highlighted statement, or one about the key, because the defect may be in its condition. */
 const MARKED_CHARACTERS = { wanted: 150, most: 400 };
-/** A text is never cut to less, so that it still names its table. */
+/** The minimum length of a truncated step, so that it still shows the name of its table. */
 const TEXT_CHARACTERS_MIN = 30;
-/** A result is never cut to less, so that a number of rows or the code of an error stays whole. */
+/** The minimum length of a truncated result, so that a row count or an error code stays whole. */
 const RESULT_CHARACTERS_MIN = 16;
 const LOG_LINES_MAX = 8;
 const LOG_CHARACTERS_MAX = 160;

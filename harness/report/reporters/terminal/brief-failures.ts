@@ -6,7 +6,7 @@ import type { Lines } from "./shared-room.ts";
 import { type CauseOptions, causeLines } from "./terminal-cause.ts";
 import type { Colors } from "./terminal-style.ts";
 
-/** If the finding is too long, its trace loses the steps that are furthest from the harm. */
+/** Formats a failure. If it exceeds `room` lines, drops the steps of its trace that are furthest from the harm. */
 export function worstLines(cause: ToldCause, room: number, options: CauseOptions, colors: Colors): Lines {
   const failure = cause.recipe?.failure ?? cause.lead;
   let lines = causeLines(cause, options, colors);

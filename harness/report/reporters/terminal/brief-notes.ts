@@ -25,10 +25,10 @@ import type { Colors } from "./terminal-style.ts";
 import { inconclusiveReason, obstacleLines } from "./terminal-summary.ts";
 import { paragraph } from "./wrapped.ts";
 
-/** The most entries of each list, so that a pass fits on one screen. Each dash and each `?` still gets its reason. */
+/** The most entries in each list, so that a pass fits on one screen. Reasons for `–` and `?` cells are never cut. */
 const SHOWN_MAX = { warnings: 3, notes: 3, reasons: 4 };
 
-/** Returns blocks of lines, some of them empty. A failed run leaves out what the user could make testable. */
+/** Returns blocks of lines, some of them empty. A failed run omits the advice on how to test more. */
 export function briefNotes(
   report: Report,
   card: Scorecard,
@@ -70,7 +70,7 @@ export function few(texts: Lines, most: number, noun: string): Lines {
   return [...texts.slice(0, most), `… ${counted(texts.length - most, `more ${noun}`)}: see --verbose`];
 }
 
-/** Explains the crosses that have no failure of their own. */
+/** Names the other failed cells that this failure probably causes. They have no finding of their own. */
 function crossLines(report: Report, finding: NumberedFinding): Lines {
   if (!("failure" in finding)) return [];
   const { lead } = finding.failure;
@@ -87,7 +87,7 @@ function remarksOfKind(report: Report, kind: Remark["kind"]): readonly Remark[] 
   return remarksOf(report).filter((one) => one.kind === kind);
 }
 
-/** A journey watches all that the service writes. With operations, the target file limits what a pass means. */
+/** Says what the run watched. A journey watches all writes, so it needs this only if it saw only responses. */
 function watchedLines(report: Report): Lines {
   if (isJourneyRun(report)) return isResponsesOnly(report) && !selectedNoRoute(report) ? [watchedText(report)] : [];
   return [watchedText(report), ...remarksOfKind(report, "coverage").map(remarkText)];
@@ -102,7 +102,7 @@ function openLines(report: Report, result: Report["verdict"], options: TerminalO
   ];
 }
 
-/** Where a defect could hide behind a tick. No limit may cut these lines. */
+/** Lists the stores and tables in which a defect could go unnoticed. These lines are never cut from the report. */
 function blindLines(report: Report, result: Report["verdict"]): Lines {
   const unwatched = [...new Set(remarksOfKind(report, "unwatched").map(({ text }) => text))];
   const stores = unwatched.length > 0 ? [unwatched.join("; ")] : [];
@@ -116,7 +116,7 @@ function blindLines(report: Report, result: Report["verdict"]): Lines {
   return [
     ...stores,
     ...(places.length > 0 ? [`a wrong write to ${fewNames([...new Set(places)])} may go unnoticed`] : []),
-    // Only guessed roles, because the user has reviewed those of the snapshot.
+    // List only roles guessed from names, because the user has reviewed those in the snapshot.
     ...leftOutOfRoutes({ ...report, routes }),
   ];
 }
@@ -127,7 +127,7 @@ function gapLines(report: Report, { isNarrowed }: TerminalOptions): Lines {
   // `watchedLines` already says if no effects were watched.
   const ids = isResponsesOnly(report) ? ["rules"] : ["twice", "lost", "rules"];
   const harms = summaryRows(report).filter(({ id, state }) => state === "skip" && ids.includes(id));
-  // Most next steps edit the target file, and a run with `--url` has none. A journey has them in its cells.
+  // Omit next steps for `--url`, which has no target file to edit, and for journeys, whose cells show them.
   const isDirect = report.recipe?.source.kind === "direct" && card.columns.length > 0;
   return [
     ...routeListLines(report),

@@ -18,7 +18,7 @@ const TABLE_LINES_MAX = 12;
 
 interface QuestionOptions {
   readonly width?: number | undefined;
-  /** Only the first finding of a report has room for the trace of a likely defect. */
+  /** Whether to show the trace of a likely defect. To save space, only the report's first finding does. */
   readonly hasTrace: boolean;
 }
 

@@ -1,6 +1,6 @@
 /**
- * The scorecard of the brief report. Its grid has only marks, because the numbers of a report belong to its findings.
- * The reasons follow as lists that name their columns and routes.
+ * The scorecard of the brief report. Its grid has no footnote numbers, which could be confused with the numbers of
+ * findings. The reasons follow as lists that name their columns and routes.
  */
 import { grouped } from "../../../core/grouped.ts";
 import { counted } from "../counted.ts";
@@ -10,7 +10,7 @@ import { withFewFootnotes } from "./few-footnotes.ts";
 
 /** Beyond this many rows, only failed routes are still shown. */
 const ROWS_MAX = 20;
-/** A reason with more columns names only its routes, and one with more routes counts them. */
+/** The most columns and routes that a reason names. With more, it omits the columns, and counts the routes. */
 const NAMED_MAX = { columns: 3, routes: 2 };
 
 /** The rows and reasons that the brief report has room for. */
@@ -29,7 +29,7 @@ function withMergedCells(row: ScoreRow): ScoreRow {
   return { ...row, footnote: undefined, cells: [], text: `not tested: ${kind[0].reason}` };
 }
 
-/** Leaves out the columns that cannot occur on any route. `hasFindings`: the list of findings explains the verdict. */
+/** Drops footnotes, and columns that apply to no route. With `hasFindings`, also drops the row for the whole run. */
 export function bareScorecard(card: Scorecard, hasFindings: boolean): Scorecard {
   const occurs = (_: unknown, at: number): boolean =>
     card.rows.some(({ cells }) => (cells[at]?.mark ?? "impossible") !== "impossible");
@@ -49,7 +49,7 @@ export function bareScorecard(card: Scorecard, hasFindings: boolean): Scorecard 
   return { ...card, columns: card.columns.filter(occurs), rows, footnotes: [], legend, meanings };
 }
 
-/** A tick before a row of dashes would look like a mistake. */
+/** Replaces the cells of a passed row by a sentence if all are dashes, which would look wrong next to a tick. */
 function withPassInWords(row: ScoreRow): ScoreRow {
   const hasOnlyDashes = row.cells.every(({ mark }) => mark === "skip" || mark === "impossible");
   const trials = row.cells.flatMap((one) => one.trials);
@@ -67,15 +67,15 @@ interface Place {
 
 /** A reason gives its advice after an arrow, or in a second sentence. */
 const ADVICE = / → |\. [A-Z]/;
-/** The heading of its list says this already. */
+/** Matches the prefix to remove from a reason, because the heading of its list says the same. */
 const HEADING = /^(not tested: |the route is undecided, because )/;
 
-/** Such a reason only points to a question. */
+/** Matches a reason that only refers to an open question. */
 export const ASKS = /\ba question (about .* )?is open$|\banswer the question( about .*)?$/;
 
 /**
- * One line for each reason, those with advice first. `ofTicks` is what ticks leave out, if the user can change it.
- * `hasQuestions`: the list of findings has the questions, so no reason needs to repeat them.
+ * One line for each reason, those with advice first. `ofTicks` lists the gaps in passed cells that the user can close.
+ * With `hasQuestions`, the questions are printed elsewhere, so reasons that only refer to them are omitted.
  */
 export function reasonsOfCells(
   { rows, footnotes }: Scorecard,
@@ -100,7 +100,7 @@ export function reasonsOfCells(
   return { undecided: linesOf("inconclusive"), untested: linesOf("skip"), ofTicks: linesOf("pass") };
 }
 
-/** Such as `user, races of POST /orders`. */
+/** Names the cells that share a reason, such as `user, races of POST /orders`. */
 function placesText(places: readonly Place[], rows: readonly ScoreRow[]): string {
   const columns = [...new Set(places.flatMap(({ column }) => column ?? []))];
   const routes = [...new Set(places.map(({ route }) => route))];

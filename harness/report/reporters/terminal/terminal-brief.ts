@@ -29,9 +29,9 @@ import { LINE_CHARACTERS_MAX, paragraph } from "./wrapped.ts";
 
 /** How many findings come in detail, and how many failures that do not fail the run get a line. */
 const SHOWN_MAX = { failures: 3, questions: 5, tolerated: 3 };
-/** A longer failure loses the steps that are furthest from its harm. */
+/** A failure with more lines is shortened by dropping the steps that are furthest from its harm. */
 const FAILURE_LINES_MAX = 36;
-/** Questions that are this short together stand in the list of findings, and are not printed twice. */
+/** If all questions fit in this many lines, they are printed only once, in full, in the final list of findings. */
 const QUESTION_LINES_MAX = 16;
 
 export function briefReport(given: Report, options: TerminalOptions): string {
@@ -39,7 +39,7 @@ export function briefReport(given: Report, options: TerminalOptions): string {
   const colors = pc.createColors(options.color);
   const result = options.result ?? resultOf(report);
   const linesOf = (texts: Lines): Lines => texts.flatMap((one) => paragraph(one, options.width));
-  // `fitLines` lists the broken promises that the run only assumed.
+  // Skip violations of a contract that the run only assumed, because `fitLines` lists those.
   const findings = numberedFindings(report).filter((one) => !("failure" in one && isOnlyAssumed(report, one.failure)));
   const whole = briefScorecard(scorecardOf(report));
   const card = bareScorecard(whole, findings.length > 0);
@@ -87,7 +87,7 @@ function failureLines(
   options: TerminalOptions,
   colors: Colors,
 ): Lines {
-  // The command says once how to accept any failure for now.
+  // Omit the answer `known`, because the CLI prints that hint once for all failures.
   const own = answers.filter(({ word }) => word !== "known");
   return [
     ...worstLines(failure, FAILURE_LINES_MAX, options, colors).slice(0, -1),
@@ -95,7 +95,7 @@ function failureLines(
   ];
 }
 
-/** What was found, and fails nothing. With `--against`, `knownLines` has the old failures of journeys. */
+/** Lists the findings that do not fail the run. With `--against`, `knownLines` lists a journey's old failures. */
 function toleratedLines(report: Report, options: TerminalOptions, colors: Colors): Lines {
   const causes = toldCauses(report)
     .filter((one) => !isOnlyAssumed(report, one))

@@ -82,7 +82,7 @@ function commandOf({ lead, target }: ToldCause, { again }: CauseOptions): Line {
   return again && target && lead.route ? ["check", again] : mainCommandOf(lead);
 }
 
-/** The ids under which the manual and the other commands know the failure, and all its commands. */
+/** Lists the ids by which to look up the failure in the manual or pass it to commands, and all its commands. */
 function referenceLines(cause: ToldCause, { page, again }: CauseOptions): readonly Line[] {
   const { title, lead, others, scenarios, target } = cause;
   const commands = commandLines(lead, target);

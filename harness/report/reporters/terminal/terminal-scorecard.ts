@@ -13,7 +13,7 @@ const GAP = 2;
 const NAME_CHARACTERS_MAX = 56;
 /** The maximum width of the result column in the key table, so that the routes column stays on screen. */
 const RESULT_CHARACTERS_MAX = 40;
-/** The width of a column whose heading shares the room of its neighbour. No heading is twice as wide. */
+/** The column width if headings alternate between two lines. Each heading must be shorter than two columns. */
 const NARROW_CHARACTERS = 4;
 
 interface Layout {
@@ -65,7 +65,7 @@ function inOneLine(titles: readonly string[], gap: number): Layout {
   };
 }
 
-/** With a narrow gap, `at once` would look like two headings. So its first word stands above the second. */
+/** Puts a two-word heading on two lines, because with narrow gaps `at once` would look like two headings. */
 function stacked(titles: readonly string[]): Layout {
   const words = titles.map((one) => one.split(" "));
   const lasts = words.map((one) => one.at(-1) ?? "");

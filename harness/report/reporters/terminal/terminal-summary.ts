@@ -133,7 +133,7 @@ function findingCounts(report: Report): string {
 
 const VERDICT_WORDS = { inconclusive: "inconclusive", skip: "skipped" };
 
-/** Takes the place of the routes in a report without a scorecard, such as that of a client. */
+/** Counts the checks. A report without a scorecard, such as a client's, shows this in place of the route counts. */
 export function checkFigures(report: Report, result: Verdict): string {
   const count = (verdict: Verdict): number =>
     report.invariants.filter((invariant) => invariant.verdict === verdict).length;

@@ -29,7 +29,7 @@ export function hanging(start: string, text: string, width: number): readonly st
   );
 }
 
-/** Continues in lines that are indented further. Output to a file or a pipe has no width, and keeps one line. */
+/** Wraps text with a hanging indent. Without a `width`, as for a file or a pipe, the text stays on one line. */
 export function paragraph(text: string, width = Infinity, indent = ""): readonly string[] {
   const lines = wrapped(text, width - indent.length - CONTINUED.length);
   return lines.map((line, index) => indent + (index === 0 ? "" : CONTINUED) + line);

@@ -22,7 +22,7 @@ export interface SavedFile {
 }
 
 interface FilePart extends TablePart {
-  /** For each row of a JSON file: where its values are. */
+  /** For each row of a JSON file: the JSON pointer to its values. */
   readonly pointers: readonly (string | undefined)[];
 }
 
@@ -47,7 +47,7 @@ export function partsOf(name: string, bytes: Buffer | null): readonly FilePart[]
   });
 }
 
-/** The file's bytes, with the changes that the caller made in its rows: timestamps in any text, and each value of JSON. */
+/** The file's bytes with the `edited` rows applied. In JSON any value can change, and in other text only timestamps. */
 export function editedBytes({ bytes, parts }: SavedFile, edited: ReadonlyMap<Row, Row>): Buffer | null {
   const cells = parts.flatMap(({ rows, pointers }) =>
     rows.flatMap((row, at) =>

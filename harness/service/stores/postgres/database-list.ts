@@ -1,6 +1,6 @@
 /**
- * Lists the additional databases on a PostgreSQL server. Each checkpoint needs that list, so it comes with the reading
- * of the main database where it can.
+ * Lists the additional databases on a PostgreSQL server. Each checkpoint needs that list, so if possible it is fetched
+ * in the same query that reads the main database.
  */
 import type { PostgresSession } from "./session.ts";
 

@@ -39,7 +39,7 @@ interface Changes {
   readonly tables: readonly { readonly at: number; readonly mark: string; readonly rows: readonly Cells[] }[];
 }
 
-/** The SQL expressions of the function that do not follow from the schema. */
+/** The SQL expressions in the quick-read function that are not derived from the schema. */
 interface Expressions {
   /** Detects a change that needs a full read, such as a schema change. */
   readonly guard: string;

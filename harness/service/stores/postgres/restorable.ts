@@ -97,7 +97,7 @@ class RestorableDatabase implements OpenedDatabase {
       );
       const statements = [...ofTables, ...ofObjects, ...ofViews, ...ofSequences, ...this.#reader.tidying, "commit"];
       if (quick) return (await this.#reader.readQuickly(...statements)) ?? this.#readInFull();
-      // The full reading may have outdated the function of quick readings.
+      // Do not read quickly here, because the full read above may have made the quick-read SQL function outdated.
       await this.#session.query(statements.join(";"));
       return this.#readInFull();
     });

@@ -55,7 +55,7 @@ const BATCH_ROWS = 10_000;
 export class StateReader implements AsyncDisposable {
   schema: Schema = { tables: [], sequences: [], idTables: new Map() };
   hidden: Hidden = { views: [], largeObjects: [] };
-  /** The other databases that came with the latest quick reading, and the `performance.now()` at which it began. */
+  /** The other databases that the latest quick read listed, and the `performance.now()` at which that read began. */
   listed: { readonly databases: readonly ListedDatabase[]; readonly at: number } | undefined;
   readonly #session: PostgresSession;
   readonly #known = new Map<string, Known>();
