@@ -30,7 +30,7 @@ export function workflowText(project: CiProject, source: PackageSource): string 
     name: `Idemproof${suffix.replace("-", " ")}`,
     on: { pull_request: null, merge_group: null, schedule: [{ cron: NIGHTLY }], workflow_dispatch: null },
     permissions: { contents: "read" },
-    // Branch protection knows a check only by the name of its job, so two workflows must not share a name.
+    // Branch protection knows a check only by the name of its job, so job names must differ between workflows.
     jobs: {
       [`idemproof${suffix}`]: pullRequestJob(project, source, file),
       [`plan${suffix}`]: planJob(project),

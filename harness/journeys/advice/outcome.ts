@@ -51,7 +51,10 @@ export function hasSuccess({ trial }: Outcome): boolean {
   return trial.end.responses.some(({ reading, status }) => reading === "success" && status < 400);
 }
 
-/** Whether the route's request was only refused, without a fault, and left a write that no other request makes. */
+/**
+ * Whether the route's request was always refused in a trial without a fault, but still left its write. The worst
+ * difference must be in a place that the request normally writes, and that the closest baseline does not change.
+ */
 export function wasRefusedWithEffect({ group, trial, assessment, worst }: Outcome): boolean {
   const own = trial.end.responses.filter(({ member }) => member === group.name);
   const isRefused = own.length > 0 && own.every(({ reading }) => reading === "refusal") && !trial.fault;

@@ -8,7 +8,7 @@ export const UUID_CHARACTERS = 36;
 export const RANDOM_ID = new RegExp(String.raw`${UUID}|(?=\d*[a-f])[\da-f]{20,}`, "gi");
 /** Matches one long word with a digit. Such a recorded value is treated as an id, and replaced by a fresh one. */
 export const RANDOM_WORD = /^(?!\d{4}-\d\d-\d\d)(?=.*\d)[\w.:-]{16,}$/;
-/** One word with a digit or of great length, which is neither a date nor a decimal or small number. */
+/** Matches one word that has a digit or at least 16 characters. Excludes dates, URLs, decimals, and short numbers. */
 export const CLIENT_MADE_ID = /^(?!\d{4}-\d\d-\d\d|[\d.-]{0,8}$|\d+\.\d+$|\w+:\/\/)(?=.*\d|.{16})[\w.:/+=|#-]{4,255}$/;
 /** A value with a digit that is not a time, an amount, or a sentence. It may be an email address. */
 export const ID_IN_CALL = /^(?!\d{4}-\d\d-\d\d|[\d.]+$)(?=.*\d)[\w.:@-]{8,200}$/;

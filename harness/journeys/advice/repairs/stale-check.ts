@@ -81,8 +81,8 @@ function isHarmless(seen: Seen, check: StaleCheck): boolean {
 }
 
 /**
- * Finds the same read again, after the rival's commit and before the write, if both requests' updates took effect. The
- * request then saw fresh data, so the defect may be in another check.
+ * Finds a repeat of `read` between the rival's commit and `write`. Applies only if the updates of both requests took
+ * effect. Such a repeat saw fresh data, so the defect may be in another check.
  */
 function rereadOf({ statements, wrong }: Seen, { read, missed, write }: StaleCheck): Statement | undefined {
   if (write === undefined || !write.step.text.startsWith("update") || isIncrement(write)) return undefined;

@@ -11,7 +11,7 @@ export interface Evidence {
   /** The steps of the request and of its repeat, together. */
   readonly twice: readonly ObservedStep[];
   readonly changes: readonly StateChange[];
-  /** The logs, caches, and tables of keys. */
+  /** The names of the logs, caches, and idempotency key tables that the request writes. */
   readonly records: readonly string[];
 }
 

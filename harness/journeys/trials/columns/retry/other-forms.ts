@@ -82,8 +82,8 @@ async function redeliveryPlans(route: JourneyRoute): Promise<readonly TrialPlan[
   const { changes = [] } = (await (await probeFor(route))?.send(again.request)) ?? {};
   const notesAttempt = changes.length > 0 && changes.every((one) => isNoteOfDelivery(route, one));
   const repeat = sequenceTrial("repeat", sent, { expects: notesAttempt ? [[run.name], sent] : [[run.name]] });
-  // If the first delivery is lost, the retry must do the work. It may store other values, such as its attempt number,
-  // so add a trial only if it skips a table or a call that the original request has.
+  // If the first delivery never arrives, the redelivery must do the work. Its stored values may differ, such as the
+  // attempt number. So add a trial only if the redelivery alone skips a table or a call of the original request.
   const isLost = (await baselines.of([run.name])).trial.end.changes.some(
     ({ place }) => !run.records.includes(place) && trial.end.changes.every((one) => one.place !== place),
   );
