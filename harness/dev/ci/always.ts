@@ -17,6 +17,8 @@ const VERDICTS: Choice = {
   "journeys/earned-ticks.integration": ALL,
   "journeys/whole-lists.integration": ALL,
   "cli/real-runs.integration": ALL,
+  "journeys/play/service/service-clock.integration": ALL,
+  "journeys/record/late-writes.integration": ["a write after the pause"],
   "journeys/races.integration": ["races fail", "races pass"],
   "journeys/trials/experiments/bounds/bounds.integration": ALL,
   "journeys/trials/experiments/identity/identity.integration": ["under any name", "the repaired routes"],
