@@ -42,12 +42,17 @@ export class SetupEvents {
     browser: () => Pick<Visit, "cookies" | "callerHeaders">,
     onPaid?: (ids: string) => void,
   ): typeof sendOnce {
+    let ofFailedTry: readonly News[] = [];
     return (url, request, options) => {
       const news: News[] = [];
       const collect = (one: News, call: SeenCall): void => void (isOfSetup(call) && news.push(one));
       return this.#feed.during(collect, async () => {
         const outcome = await send(url, request, options);
+        // A request may fail after its call. Stripe then replays that call for the retry, and creates nothing new.
+        if (news.length === 0) news.push(...ofFailedTry);
+        ofFailedTry = news;
         if (outcome.kind !== "responded" || !isDone(outcome)) return outcome;
+        ofFailedTry = [];
         const paid = paidAfter(
           outcome.body.text,
           news.flatMap(({ payments }) => payments),
