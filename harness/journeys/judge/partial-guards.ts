@@ -7,6 +7,7 @@ import { siteOfDifference } from "../../model/run/state-changes.ts";
 import { isExtra, placeOfWrong } from "../../model/run/wrong-place.ts";
 import { assessmentsOf } from "./counted-trials.ts";
 import { differencesFrom, isSurplus } from "./differences.ts";
+import { cleanOf } from "./right-ends.ts";
 import { wrongPlacesOf } from "./wrong-places.ts";
 
 /** Both lists have the requests of one route. `wrong` is a label such as `orders: extra`. */
@@ -49,9 +50,7 @@ function playsOf(base: RouteGroup, name: string): readonly RouteTrial[] {
 
 /** The rows and columns of `place` where the trial leaves more than a single request does. */
 function doubledIn(group: RouteGroup, trial: RouteTrial, place: string): readonly string[] {
-  const once = group.trials.find(
-    ({ kind, sent, end }) => kind === "clean" && end.start === undefined && sent.length === 1 && sent[0] === group.name,
-  );
+  const once = cleanOf(group, [group.name]);
   const differences = once === undefined ? [] : differencesFrom(group, trial, once);
   return differences.filter((one) => one.change.place === place && isSurplus(one)).map(siteOfDifference);
 }
