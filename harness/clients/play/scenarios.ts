@@ -1,5 +1,14 @@
 /** The scenarios for a client, in the order in which they run. */
-import { CHAINS_MAX, chainsOf, growthIn, jitterIn, pauseIn, waitsOf, wasBusy } from "../../model/client/backoff.ts";
+import {
+  CHAINS_MAX,
+  chainsOf,
+  growthIn,
+  jitterIn,
+  PAUSE_CHAINS_MAX,
+  pauseIn,
+  waitsOf,
+  wasBusy,
+} from "../../model/client/backoff.ts";
 import {
   type ClientScenarioFacts,
   type PlacedFault,
@@ -60,8 +69,9 @@ export function clientScenarios({ inFlight: { answers } }: Contract): readonly C
       title: "The connection is reset before the request takes effect",
       requirement: "A retry has the same key, and the client waits between attempts.",
       next: (finished) => {
-        const isOpen = finished.length === 0 || pauseIn(chainsOf(finished, "reset").map(waitsOf)) === "open";
-        return isOpen && finished.length < CHAINS_MAX ? { steps: times(3, "reset") } : null;
+        const pause = pauseIn(chainsOf(finished, "reset").map(waitsOf), wasBusy(finished));
+        const isOpen = finished.length === 0 || pause === "open";
+        return isOpen && finished.length < PAUSE_CHAINS_MAX ? { steps: times(3, "reset") } : null;
       },
     },
     {

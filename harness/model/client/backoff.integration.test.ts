@@ -57,6 +57,13 @@ test("on a busy machine, noise is not taken for jitter, and real jitter still sh
 
 test("one repeat at once after a cut connection is ignored, and more are not", () => {
   expect(pauseIn([[2]])).toBe("unseen");
-  expect(pauseIn([[2, 500, 2]])).toBe("present");
+  expect(pauseIn(Array(2).fill([2, 500, 2]))).toBe("present");
   expect(pauseIn(Array(10).fill([2, 2, 2]))).toBe("absent");
+});
+
+test("a delay of the machine is not taken for a wait after a cut connection", () => {
+  expect(pauseIn([[2, 500, 2]])).toBe("open");
+  expect(pauseIn([[2, 500, 2], ...Array(9).fill([2, 2, 2])])).toBe("absent");
+  expect(pauseIn(Array(10).fill([44, 24, 57]), true)).toBe("open");
+  expect(pauseIn(Array(2).fill([44, 200, 400]), true)).toBe("present");
 });

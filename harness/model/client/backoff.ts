@@ -5,6 +5,7 @@
  */
 
 import { grouped } from "../../core/grouped.ts";
+import { CLEAR_WAIT_MS } from "../run/tolerances.ts";
 import type { ClientRequest, Round } from "./client-history.ts";
 import type { ResponseFault } from "./response-fault.ts";
 
@@ -18,6 +19,8 @@ export type Sign = "present" | "absent" | "open" | "unseen";
 
 export const CHAINS_MIN = 5;
 export const CHAINS_MAX = 60;
+/** The test for a wait after a lost connection needs at most this many retry chains. */
+export const PAUSE_CHAINS_MAX = 10;
 /** After this many retry chains, the jitter test accepts its best estimate. */
 const JITTER_CHAINS_MAX = 12;
 /** The smallest growth of the waits that the test must detect, as a fraction of the early wait. */
@@ -107,14 +110,15 @@ export function jitterIn(all: readonly Waits[], isBusy = false): Sign {
 
 /**
  * Whether the client waits after a lost connection. Ignores the first retry, which HTTP libraries send immediately by
- * themselves.
+ * themselves. A machine's delay looks like a wait, so one chain proves nothing, and a busy machine needs longer waits.
  */
-export function pauseIn(all: readonly Waits[]): Sign {
+export function pauseIn(all: readonly Waits[], isBusy = false): Sign {
   const chains = all.map((waits) => waits.slice(1)).filter(({ length }) => length > 0);
   if (chains.length === 0) return "unseen";
-  const paused = chains.filter((waits) => waits.some((ms) => ms > AT_ONCE_MS));
-  if (paused.length * CHAINS_MIN > chains.length) return "present";
-  return chains.length < 2 * CHAINS_MIN ? "open" : "absent";
+  const oftenExceeds = (limitMs: number): boolean =>
+    chains.filter((waits) => waits.some((ms) => ms > limitMs)).length > Math.max(1, chains.length / CHAINS_MIN);
+  if (oftenExceeds(isBusy ? CLEAR_WAIT_MS : AT_ONCE_MS)) return "present";
+  return chains.length < PAUSE_CHAINS_MAX || oftenExceeds(AT_ONCE_MS) ? "open" : "absent";
 }
 
 /** The mean of the first waits, of the second waits, and so on. */

@@ -1,7 +1,16 @@
 /** Without growing waits, clients keep an API overloaded. Without jitter, they all retry at the same moment. */
 
 import { counted } from "../../../core/counted.ts";
-import { chainsOf, growthIn, jitterIn, meanWaits, pauseIn, waitsOf, wasBusy } from "../../../model/client/backoff.ts";
+import {
+  chainsOf,
+  growthIn,
+  jitterIn,
+  meanWaits,
+  PAUSE_CHAINS_MAX,
+  pauseIn,
+  waitsOf,
+  wasBusy,
+} from "../../../model/client/backoff.ts";
 import type { ClientRequest } from "../../../model/client/client-history.ts";
 import { type Violation, verdictOf } from "../../../model/run/invariant.ts";
 import { CLEAR_WAIT_MS } from "../../../model/run/tolerances.ts";
@@ -15,24 +24,31 @@ export const retriesBackOff: ClientInvariant = {
   check({ rounds }) {
     const short = rounds.filter(({ scenario }) => scenario === "short-outages");
     const chains = chainsOf(short, "outage").filter(({ length }) => length > 1);
+    const resets = rounds.filter(({ scenario }) => scenario === "connection-reset");
     const cuts = chainsOf(rounds, "reset");
     const waits = chains.map(waitsOf);
     const [growth, jitter] = [growthIn, jitterIn].map((signIn) => signIn(waits, wasBusy(short)));
     const lacks = [...(growth === "absent" ? ["do not grow"] : []), ...(jitter === "absent" ? ["have no jitter"] : [])];
-    const isHasty =
-      pauseIn(cuts.map(waitsOf)) === "absent" &&
-      meanWaits(waits)
-        .slice(0, 3)
-        .some((ms) => ms > CLEAR_WAIT_MS);
+    const waitsClearly = meanWaits(waits)
+      .slice(0, 3)
+      .some((ms) => ms > CLEAR_WAIT_MS);
+    const pause = waitsClearly ? pauseIn(cuts.map(waitsOf), wasBusy(resets)) : "unseen";
     const violations = [
       ...(lacks.length > 0 ? [proofOf(chains, `the waits ${lacks.join(" and ")}`)] : []),
-      ...(isHasty ? [proofOf(cuts, "the client never waited after a reset connection")] : []),
+      ...(pause === "absent" ? [proofOf(cuts, "the client never waited after a reset connection")] : []),
     ];
     if (violations.length === 0 && (growth === "open" || jitter === "open")) {
       const question = growth === "open" ? "grow" : "have jitter";
       return {
         result: "inconclusive",
         reason: `${counted(chains.length, "chain")} of retries cannot show whether the waits ${question}${wasBusy(short) ? ": the machine was busy" : ""}`,
+      };
+    }
+    // A history of an older release may end after fewer chains.
+    if (violations.length === 0 && pause === "open" && wasBusy(resets) && cuts.length >= PAUSE_CHAINS_MAX) {
+      return {
+        result: "inconclusive",
+        reason: `${cuts.length} chains of retries cannot show whether the client waits after a reset connection: the machine was busy`,
       };
     }
     return verdictOf(chains.length, violations, "the client retried no 503 in short-outages");
