@@ -88,10 +88,8 @@ async function playOrders(course: Course, step: RelatedStep, isFirst: boolean, l
     await playInterleavings(runner, plan.races, { isQuick: step.isQuick ?? false });
   // End with a clean trial. Late work that names no object is visible only after the last trial. A held request could
   // hide it, and so could the time of an early check.
-  const { afterTrial } = runner;
-  runner.afterTrial = undefined;
-  if (isFirst) await runner.play(plan.twins.filter(({ story }) => story === undefined).slice(-1));
-  runner.afterTrial = afterTrial;
+  const last = plan.twins.filter(({ story }) => story === undefined).slice(-1);
+  if (isFirst) await runner.play(last, { skipsAfterTrial: true });
   return true;
 }
 

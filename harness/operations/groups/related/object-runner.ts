@@ -50,7 +50,7 @@ export class ObjectRunner {
     );
   }
 
-  async play(plans: readonly TrialPlan[]): Promise<void> {
+  async play(plans: readonly TrialPlan[], { skipsAfterTrial = false } = {}): Promise<void> {
     for (const batch of this.pace.isInStep ? [plans] : plans.map((plan) => [plan])) {
       try {
         await this.#playInStep(batch.filter(({ steps }) => steps.every((step) => this.#steps.canReach(step, steps))));
@@ -59,7 +59,7 @@ export class ObjectRunner {
         const isWithheld = batch.some(({ withheld }) => withheld !== undefined);
         if (!(isWithheld && error instanceof Failure && error.code === "not-ready")) throw error;
       }
-      await this.afterTrial?.();
+      if (!skipsAfterTrial) await this.afterTrial?.();
     }
   }
 
