@@ -58,7 +58,9 @@ function isRight(file: string, right: Expectation): boolean {
     found = resultOf(file, right);
   }
   const wanted = inWords(right.verdict, right.causes, right.raceDamages);
-  const steady = found.causes.filter((cause) => !right.sometimes?.includes(cause));
+  // A cause that is in both lists must show once, and may show more often.
+  const isNeeded = (cause: string, at: number) => right.causes?.includes(cause) && found.causes.indexOf(cause) === at;
+  const steady = found.causes.filter((cause, at) => !right.sometimes?.includes(cause) || isNeeded(cause, at));
   const damage = found.damaged.find((table) => table === right.raceDamages);
   const isSame = inWords(found.verdict, right.causes && steady, damage) === wanted;
   const line = `application ${file}: ${inWords(found.verdict, found.causes, found.damaged.join(", "))}${isSame ? "" : `, expected ${wanted}`}`;
