@@ -2,12 +2,13 @@
  * Finds a duplicate write that is not new, although only the branch fails the trial. The branch adds a guard against
  * repeats, and that guard fails. The merge base has no guard, so it passes, but it writes at least as much too.
  */
+import { NEW_KEY } from "../../model/run/key-use.ts";
 import type { RouteGroup, RouteTrial } from "../../model/run/route-group.ts";
 import { type StateDifference, siteOfDifference } from "../../model/run/state-changes.ts";
 import { isExtra, placeOfWrong } from "../../model/run/wrong-place.ts";
 import { assessmentsOf } from "./counted-trials.ts";
 import { differencesFrom, isSurplus } from "./differences.ts";
-import { cleanOf } from "./right-ends.ts";
+import { cleanOf, writesOnce } from "./right-ends.ts";
 import { wrongPlacesOf } from "./wrong-places.ts";
 
 /** How much each duplicate adds, by table or column. `sizeOf` defines the unit. */
@@ -28,9 +29,8 @@ export function isDoubledOnBase(
       if (trial.end.identity?.name !== name || !wrongPlacesOf(assessment).includes(wrong)) return [];
       const base = ofBase.find((one) => one.name === group.name);
       if (base === undefined || !runsAgain(base) || runsAgain(group) || !isRepeated(group, trial)) return false;
-      const [now, plays] = [surplusIn(group, trial, place), playsOf(base, trial, place)];
-      // One play that the base ends with a single write proves a guard, such as a lock.
-      return now.size > 0 && plays.length > 0 && plays.every((play) => doublesAsMuch(base, play, place, now));
+      const now = surplusIn(group, trial, place);
+      return now.size > 0 && repeatsAsMuch(base, place, now) && hasNoGuardIn(base, trial, place, [...now.keys()]);
     }),
   );
   return isExtra(wrong) && results.length > 0 && results.every(Boolean);
@@ -40,34 +40,34 @@ function runsAgain({ facts }: RouteGroup): boolean {
   return facts.repeat?.effect === "runs-again";
 }
 
-/** Whether the trial sends only the recorded request, more than once, in the state of the test. */
+/** Whether the trial sends only copies of the recorded request, with any key, in the state of the test. */
 function isRepeated({ name }: RouteGroup, { sent, end }: RouteTrial): boolean {
-  return end.start === undefined && sent.length > 1 && sent.every((one) => one === name);
+  return end.start === undefined && sent.length > 1 && sent.every((one) => [name, `${name} ${NEW_KEY}`].includes(one));
+}
+
+/** Whether a plain repeat writes all rows of `place` again, and leaves at least the surplus `now`. */
+function repeatsAsMuch(base: RouteGroup, place: string, now: Surplus): boolean {
+  const repeat = cleanOf(base, [base.name, base.name]);
+  const before = repeat && surplusIn(base, repeat, place);
+  const rows = writesOnce(base).filter((one) => one.place === place && one.kind !== "update").length;
+  return [...now].every(
+    ([site, size]) => (before?.get(site) ?? 0) + ROUNDING >= Math.max(size, site === place ? rows : 0),
+  );
 }
 
 /**
- * The base's plays of the same trial. Leaves out those with a lost update, which hides the second write. If none is
- * left, or the trial targets the new guard, use the base's plain repeat.
+ * Whether each of the base's plays of this trial doubles `sites` too. One that does not shows a guard, such as a lock.
+ * The base has no play of a trial that targets the new guard.
  */
-function playsOf(base: RouteGroup, { end: { identity } }: RouteTrial, place: string): readonly RouteTrial[] {
-  const same = [...assessmentsOf(base)].flatMap(([play, assessment]) => {
+function hasNoGuardIn(base: RouteGroup, { end: { identity } }: RouteTrial, place: string, sites: string[]): boolean {
+  return [...assessmentsOf(base)].every(([play, assessment]) => {
     const isSame = play.end.identity?.name === identity?.name && play.end.identity?.nth === identity?.nth;
-    const hasLostUpdate = assessment.differences.some(
-      ({ level, difference: one }) =>
-        level === "failure" && one.change.place === place && one.column && !isSurplus(one),
-    );
-    return isSame && isRepeated(base, play) && !hasLostUpdate ? play : [];
+    if (!isSame || !isRepeated(base, play)) return true;
+    // In a race that the base fails, a lost update can hide the second change of a column.
+    const mayHide = play.fault === undefined && wrongPlacesOf(assessment).length > 0;
+    const before = surplusIn(base, play, place);
+    return sites.every((site) => before.has(site) || (mayHide && site !== place));
   });
-  return same.length > 0 ? same : base.trials.filter((one) => one.kind === "clean" && isRepeated(base, one));
-}
-
-/** Whether the play repeats all rows that one request writes to `place`, and has at least the surplus `now`. */
-function doublesAsMuch(base: RouteGroup, play: RouteTrial, place: string, now: Surplus): boolean {
-  const before = surplusIn(base, play, place);
-  const rows = cleanOf(base, [base.name])?.end.changes.filter((one) => one.place === place && one.kind !== "update");
-  return [...now].every(
-    ([site, size]) => (before.get(site) ?? 0) + ROUNDING >= Math.max(size, site === place ? (rows?.length ?? 0) : 0),
-  );
 }
 
 /** Where the trial leaves more in `place` than a single request does. */
