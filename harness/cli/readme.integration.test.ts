@@ -25,10 +25,10 @@ const DEMO = "npm run demo";
 /** Installation comes before the tests, and a test that runs all tests would never end. */
 const NOT_FROM_HERE = ["npm ci", "npm test", DEMO, ZOO, BENCH];
 /**
- * The most work that the demo may do. It takes 204 plays, 378 requests, and about 440 readings, also on busy cores.
- * A stalled machine may repeat a few plays, so each limit is a little higher. 0.11.0 took 869 readings.
+ * The most work that the demo may do. It takes 204 plays, 378 requests, and about 440 readings. On busy cores we saw
+ * 205 plays and 523 readings, so each limit is higher. 0.11.0 took 869 readings.
  */
-const DEMO_MAX = { plays: 225, requests: 415, readings: 520 };
+const DEMO_MAX = { plays: 225, requests: 415, readings: 650 };
 
 let server: Server;
 let directory = "";

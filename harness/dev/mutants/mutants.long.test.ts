@@ -24,7 +24,8 @@ test.for([
   ["stripe", "condition-4b97", "a retry got the result of another user"],
   ["wallet", "condition-c875", "the key was used for another object"],
   ["wallet", "swap-aa0e", "but its retry got the refusal 402"],
-  ["job", "condition-4e30", "its finished job ran again"],
+  // A trial that lets a lease expire shows this defect too. The measured speed of the trials decides which runs first.
+  ["job", "condition-4e30", "its finished job ran again|accounts.balance changed"],
   ["job", "condition-93c2", "was refused as if its key were used"],
   ["keys-go", "key-51cf", "was refused as if its key were used"],
   ["wallet", "key-0469", "two different calls with one key"],
@@ -32,7 +33,7 @@ test.for([
 ] as const)("the mutant %s/%s fails", { tags: ["go", "python"], timeout: 400_000 }, async ([service, id, words]) => {
   const except = FAIL_IN_RACES.includes(id) ? "race" : undefined;
   const judgement = await runAsUser(mutantOf(readService(service), id), { root, main: MAIN, seed: 1, except });
-  expect(judgement).toEqual({ verdict: "fail", line: expect.stringContaining(words) });
+  expect(judgement).toEqual({ verdict: "fail", line: expect.stringMatching(words) });
 });
 
 test("a version column does not make a third deposit look like a second payment", { timeout: 400_000 }, async () => {
