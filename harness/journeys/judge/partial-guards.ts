@@ -5,6 +5,7 @@
 import { NEW_KEY } from "../../model/run/key-use.ts";
 import type { RouteGroup, RouteTrial } from "../../model/run/route-group.ts";
 import { type StateDifference, siteOfDifference } from "../../model/run/state-changes.ts";
+import { SUM_TOLERANCE } from "../../model/run/tolerances.ts";
 import { isExtra, placeOfWrong } from "../../model/run/wrong-place.ts";
 import { assessmentsOf } from "./counted-trials.ts";
 import { differencesFrom, isSurplus } from "./differences.ts";
@@ -13,9 +14,6 @@ import { wrongPlacesOf } from "./wrong-places.ts";
 
 /** How much each duplicate adds, by table or column. `sizeOf` defines the unit. */
 type Surplus = ReadonlyMap<string, number>;
-
-/** Absorbs the error of binary fractions. */
-const ROUNDING = 1e-6;
 
 /** Both lists have the requests of one route. `wrong` is a label such as `orders: extra`. */
 export function isDoubledOnBase(
@@ -51,7 +49,7 @@ function repeatsAsMuch(base: RouteGroup, place: string, now: Surplus): boolean {
   const before = repeat && surplusIn(base, repeat, place);
   const rows = writesOnce(base).filter((one) => one.place === place && one.kind !== "update").length;
   return [...now].every(
-    ([site, size]) => (before?.get(site) ?? 0) + ROUNDING >= Math.max(size, site === place ? rows : 0),
+    ([site, size]) => (before?.get(site) ?? 0) + SUM_TOLERANCE >= Math.max(size, site === place ? rows : 0),
   );
 }
 
