@@ -38,7 +38,7 @@ const reportedCandidate = z.strictObject({
 const reportedCell = z.strictObject({
   situation: z.enum(SITUATION_IDS),
   state: z.enum(CELL_STATES).describe("`limit`: not tested, for a stated reason. `impossible`: it cannot occur"),
-  reason: z.string().optional().describe("Why it has no tick, or what its tick leaves out"),
+  reason: z.string().optional().describe("Why it has no tick, or a remark on its tick"),
   partners: z.array(z.string()).optional().describe("In the column `races`: the routes with which it has raced"),
   trialsLeft: z.int().optional().describe("If the run ended early: about how many trials its list still has"),
   trials: z.array(z.strictObject({ name: z.string(), result: z.enum(TRIAL_RESULTS), detail: z.string().optional() })),

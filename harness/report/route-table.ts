@@ -12,7 +12,6 @@ import type { Report } from "./report.ts";
 import { type ReportedRoute, testedAmong } from "./reported-route.ts";
 
 const UNREACHED = "not tested: no test reaches it";
-const PARTLY = "tested with only some of the operations or groups of this route";
 const LISTS = [
   "operations",
   "notes",
@@ -67,22 +66,19 @@ function olderUnreachedIn(groups: readonly RouteGroup[]): RouteList["unreached"]
 }
 
 /**
- * A route may have several rows in the scorecard, one for each operation or group. If a cell has no trials, but its
- * column passed in another row of the route, this marks the cell as passed with the note "tested with only some". A
- * cell that still needs a trial of its own stays untested, because the other row sent different requests.
+ * Two parts of a target file may test the same operation. If one part has no trial for a cell, the tick of the other
+ * part counts. The tick of another operation does not, because that one sends different requests.
  */
 export function withSharedTicks(rows: readonly ReportedRoute[]): readonly ReportedRoute[] {
   return rows.map((row) => {
     const ticks = rows
-      .flatMap(({ route, cells = [] }) => (route === row.route ? cells : []))
-      .filter(({ state }) => state === "pass");
+      .filter(({ route, operations }) => route === row.route && row.operations.every((one) => operations.includes(one)))
+      .flatMap(({ cells = [] }) => cells.filter(({ state }) => state === "pass"));
     const cells = row.cells?.map((cell) => {
-      const isShared =
-        cell.state === "limit" &&
-        cell.trials.length === 0 &&
-        !cell.candidates?.some(({ state }) => state === "open") &&
-        ticks.some(({ situation }) => situation === cell.situation);
-      return isShared ? { ...cell, state: "pass" as const, reason: PARTLY } : cell;
+      const { situation, state, trials, candidates } = cell;
+      const isEmpty = state === "limit" && trials.length === 0 && candidates === undefined;
+      const isShared = isEmpty && ticks.some((one) => one.situation === situation);
+      return isShared ? { situation, state: "pass" as const, trials } : cell;
     });
     return { ...row, ...(cells && { cells }) };
   });

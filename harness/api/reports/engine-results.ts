@@ -18,7 +18,6 @@ import { reportedQuestion } from "../../report/findings.ts";
 import type { Report, ReportedViolation } from "../../report/report.ts";
 import type { ReportedRoute } from "../../report/reported-route.ts";
 import type { Warning } from "../../report/reporters/questions.ts";
-import { withSharedTicks } from "../../report/route-table.ts";
 import { withKeyChecks } from "./key-results.ts";
 
 type ReportedCause = Findings["causes"][number];
@@ -55,7 +54,7 @@ export function allQuestions(judgement: Judgement): readonly Warning[] {
 
 /** `report` is complete, except for its table of routes. */
 export function allRows(judgement: Judgement, report: Report): readonly ReportedRoute[] {
-  if (!isOfJourneys(judgement)) return withSharedTicks(operationRows(judgement, report));
+  if (!isOfJourneys(judgement)) return operationRows(judgement, report);
   const groups = routeGroupsIn(judgement.history.scenarios);
   return [
     ...groups.map((group) => withKeyChecks(rowOf(group, groups, report), group, judgement)),

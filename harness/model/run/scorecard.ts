@@ -41,7 +41,7 @@ export interface CellTrial {
 export interface ScoreCell {
   readonly situation: SituationId;
   readonly state: CellState;
-  /** Why the cell did not pass, or what its pass leaves out. The text omits the route, so that equal reasons share a footnote. */
+  /** Why the cell did not pass, or a remark on its pass. The text omits the route, so that equal reasons share a footnote. */
   readonly reason?: string | undefined;
   readonly trials: CellTrial[];
   /**

@@ -33,17 +33,13 @@ const textsOf = (report: Report) => [briefReport(report, PLAIN), terminalReport(
 const marksOf = (report: Report) => scorecardOf(report).rows.flatMap(({ cells }) => cells.map(({ mark }) => mark));
 
 test("equal reasons share a footnote, and a tick may have one", () => {
-  const routes = [
-    routeWith("POST /a"),
-    routeWith("POST /b"),
-    routeWith("POST /c", { reason: "only in part → add more" }),
-  ];
+  const routes = [routeWith("POST /a"), routeWith("POST /b"), routeWith("POST /c", { reason: "only a remark" })];
   for (const text of textsOf({ ...passed, routes })) expect(text.match(/the test has one user/g)).toHaveLength(1);
   expect(terminalReport({ ...passed, routes }, PLAIN)).toMatch(
     /–1 .*\n.*–1 .*\n.*✓2 .*\n.*\n {2}1 the test.*\n {2}2 only/,
   );
   expect(briefReport({ ...passed, routes }, PLAIN)).toMatch(
-    /Not tested\n {2}user of POST .a and POST .b: the test.*\n {2}user of POST .c: only in part/,
+    /Not tested\n {2}user of POST .a and POST .b: the test.*\n\n/,
   );
 });
 
@@ -129,13 +125,11 @@ test("routes whose keys do the same share a row, which only the page and --verbo
   expect(views.map((view) => view.includes("all 3 routes with a key"))).toEqual([false, true, true]);
 });
 
-test("the terminal has a few notes that ask for something, and the page and --verbose have all", () => {
-  const reasons = ["a plain fact", ...Array.from({ length: 8 }, (_, index) => `gap ${index}. Close it`)];
+test("only the page and --verbose have the remarks on ticks, and the notes of routes", () => {
+  const reasons = ["a plain fact", "another fact"];
   const routes = reasons.map((reason, index) => ({ ...routeWith(`POST /r${index}`, { reason }), notes: ["seen"] }));
   const report = { ...passed, routes, notes: ["of the run"] };
-  const brief = briefReport(report, PLAIN);
-  expect(brief.match(/(?<=^ {2}user of .*: |^note: ).*/gm)).toEqual(["of the run", ...reasons.slice(1, 5)]);
-  expect(brief).toContain("4 more reasons: see --verbose");
+  expect(briefReport(report, PLAIN).match(/(?<=^ {2}user of .*: |^note: ).*/gm)).toEqual(["of the run"]);
   for (const view of [terminalReport(report, PLAIN), htmlReport(report, [])])
     for (const text of [...reasons, "of the run", "ote: seen"]) expect(view).toContain(text);
 });
@@ -169,10 +163,12 @@ test("the page lists the candidates of a cell, failed and open ones first, with 
   expect(page.match(/lists no candidates/g)).toHaveLength(SITUATION_IDS.length - 1);
 });
 
-test("a tick of another row covers a cell of operations, but never an open candidate", () => {
-  const stateBesideTick = (user: Partial<ScoreCell>) =>
-    joinedRoutes(withSharedTicks([routeWith("POST /a", {}), routeWith("POST /a", user)]))[0]?.cells?.[3]?.state;
+test("a tick of another part covers the same operation, but no other one, and never an open candidate", () => {
+  const stateBesideTick = (user: Partial<ScoreCell>, operations = ["POST /a"]) =>
+    joinedRoutes(withSharedTicks([routeWith("POST /a", {}), { ...routeWith("POST /a", user), operations }]))[0]
+      ?.cells?.[3]?.state;
   expect(stateBesideTick(ONE_USER)).toBe("pass");
+  expect(stateBesideTick(ONE_USER, ["other"])).toBe("limit");
   expect(stateBesideTick({ ...ONE_USER, candidates: [openCandidate("other users", "one user")] })).toBe("limit");
 });
 
@@ -206,9 +202,9 @@ test("a run that its budget has ended still asks its questions, and counts its t
   expect(briefReport(report, PLAIN)).toMatch(/^question: .*audit_log.*tables.count/ms);
 });
 
-test("the brief form joins footnotes of ticks that differ only in their names", () => {
+test("the brief form joins footnotes of dashes that differ only in their names", () => {
   const routes = ["to", "order.id, to", "sku"].map((names, index) =>
-    routeWith(`POST /r${index}`, { reason: `no value was found for ${names}. Send one` }),
+    routeWith(`POST /r${index}`, { state: "limit", reason: `no value was found for ${names}. Send one` }),
   );
   expect(briefReport({ ...passed, routes }, PLAIN)).toMatch(
     /^ {2}user: no value was found for to, order.id, sku. Send one/m,

@@ -14,6 +14,7 @@ const app = Fastify();
 await idempotency(app, pool); // as the library's README says
 
 app.get("/health", async () => "ok");
+app.get("/orders", async () => (await pool.query("select * from orders")).rows);
 app.post("/orders", async (request, reply) => {
   await sleep(20);
   const { rows } = await pool.query("insert into orders (customer, amount) values ($1, $2) returning *", [

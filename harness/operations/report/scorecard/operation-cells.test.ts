@@ -3,6 +3,7 @@ import { expect, test } from "vitest";
 import { reportOf } from "../../../api/reports/run-report.ts";
 import { loadScenarios } from "../../../api/scenarios.ts";
 import { storedRun } from "../../../api/stored-run.ts";
+import { eventsOfGroup, groupOf } from "../../../dev/testing/group-sketch.ts";
 import { answer, effect, HistorySketch, SCENARIO } from "../../../dev/testing/history-builder.ts";
 import { FIXTURES, unpacked } from "../../../dev/testing/released-files.ts";
 import { historyOf } from "../../../history/history-builder.ts";
@@ -10,8 +11,10 @@ import type { Event } from "../../../model/run/event.ts";
 import { SITUATION_IDS } from "../../../model/run/scorecard.ts";
 import { joinedReport } from "../../../report/parts/join-reports.ts";
 import type { Report } from "../../../report/report.ts";
+import { briefReport } from "../../../report/reporters/terminal/terminal-brief.ts";
 import { columnsOfScenario, scenariosThatEarn } from "../../../report/scenario-columns.ts";
 import { atMostOneEffect } from "../../judge/invariants/at-most-one-effect.ts";
+import { invariants } from "../../judge/invariants/list.ts";
 import { judge } from "../../judge/judge.ts";
 import { lackIn } from "./operation-gaps.ts";
 
@@ -27,11 +30,15 @@ function sketchWith(orders = 1): HistorySketch {
     .books([...Array.from({ length: orders }, (_, id) => effect("op", { id: String(id) })), effect("back")]);
 }
 
-function reportAs(scenario: string, events = sketchWith().events()): Report {
+function reportAs(
+  scenario: string,
+  events = sketchWith().events(),
+  checks: typeof invariants = [atMostOneEffect],
+): Report {
   const text = JSON.stringify(events)
     .replaceAll(`"${SCENARIO}"`, `"${scenario}"`)
     .replace(/("endpoint":"refund".*?)\/orders/g, "$1/refunds");
-  return reportOf(judge(historyOf(JSON.parse(text) as Event[]), [atMostOneEffect]));
+  return reportOf(judge(historyOf(JSON.parse(text) as Event[]), checks));
 }
 
 /** Returns the scorecard cells of each route that are tested or undecided. */
@@ -67,6 +74,35 @@ test.each([
 ])("the fault %s earns a tick only on the route at which it fired", (fault, cell) => {
   const events = sketchWith().fault(fault, { operation: "op", replica: 0 }, 5, 6).events();
   expect(testedIn(reportAs("fault-after-commit", events))).toEqual([cell, ""]);
+});
+
+test("a column has no tick if the run left out one of its main scenarios", () => {
+  const id = "other-payload-after-completion";
+  const skip: Event = { type: "scenario", at: 0, id, state: "skipped", title: "", reason: "", kind: "no-outcome" };
+  expect(testedIn(reportAs("same-key-other-resource"))).toEqual(["payload pass", "payload pass"]);
+  const report = reportAs("same-key-other-resource", sketchWith().events().toSpliced(-1, 0, skip));
+  expect([report.verdict, ...testedIn(report)]).toEqual(["pass", "", ""]);
+  expect(report.routes?.[0]?.cells?.[2]?.reason).toContain("a used key with another payload");
+});
+
+test("a run that judges only responses passes without a tick, and says that its trials passed", () => {
+  const sketch = new HistorySketch()
+    .withoutGroundTruth()
+    .attempt({}, 0, 10, answer(201, { id: "0" }))
+    .attempt({}, 20, 30, answer(201, { id: "0" }));
+  const report = reportAs("retry-after-answer", sketch.events(), invariants);
+  expect([report.verdict, report.routes?.[0]?.result, ...testedIn(report)]).toEqual(["pass", "skip", ""]);
+  const text = briefReport(report, { color: false, callerHeaders: {} });
+  expect(text).toMatch(/– POST \/orders +1 trial passed, .*only responses were judged/s);
+  expect(text).not.toContain("✓");
+});
+
+test("a route that only reads the state of a group is not tested", () => {
+  const group = groupOf({ kind: "race", measures: {} }, [["at-once", "a b", {}]]);
+  const read = new HistorySketch().attempt({}, 0, 20).attempt(REFUND, 21, 25).events().slice(4, 6);
+  const events = eventsOfGroup(group).toSpliced(-3, 0, ...read);
+  const row = reportAs("race", events, invariants).routes?.find(({ operations }) => operations.includes("refund"));
+  expect(row).toMatchObject({ result: "skip", reason: "not tested: no trial sent it" });
 });
 
 test("a run that is cut has no tick", () => {

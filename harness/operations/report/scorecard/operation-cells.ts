@@ -1,6 +1,6 @@
 /**
  * Builds the scorecard cells of one operation. A cell passes only if a trial reached its situation and was judged
- * correct.
+ * correct, and the run left out nothing that could hide harm in any service.
  */
 
 import type { Found } from "../../../model/judging/found.ts";
@@ -72,12 +72,9 @@ function decided(
   if (isRunOpen) return { state: "undecided", reason: report.reasons.map(firstSentence).join("; ") || RUN_IS_OPEN };
   if (trials.some(({ scenario }) => scenario.abandoned.length > 0))
     return { state: "limit", reason: "some keys had no final response when their clients stopped" };
-  return {
-    state: "pass",
-    reason: has("advice")
-      ? "no harm, but not as the contract recommends"
-      : (onlyResponses(report) ?? leftOutOf(column, report)),
-  };
+  const gap = onlyResponses(report) ?? leftOutOf(column, report);
+  if (gap !== undefined) return { state: "limit", reason: gap };
+  return { state: "pass", ...(has("advice") && { reason: "no harm, but not as the contract recommends" }) };
 }
 
 /** Why the cell is undecided. An inconclusive scenario that sent nothing affects its column on every route. */

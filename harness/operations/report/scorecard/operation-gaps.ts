@@ -1,4 +1,4 @@
-/** Explains why an operation's scorecard cell has no trials, and names the flag or setting that would add them. */
+/** Explains why an operation's scorecard cell lacks trials, and names the flag or setting that would add them. */
 
 import { shellWord } from "../../../core/shell-word.ts";
 import type { RunFacts } from "../../../model/run/event.ts";
@@ -7,6 +7,7 @@ import type { SkipKind } from "../../../model/run/skip-kind.ts";
 import type { Report } from "../../../report/report.ts";
 import { LEFT_OUT, RANKS } from "../../../report/reporters/gaps/gap-topics.ts";
 import { type Gap, gapsOf, gapText } from "../../../report/reporters/gaps/gaps.ts";
+import { isResponsesOnly } from "../../../report/reporters/watched-text.ts";
 import { scenariosThatEarn } from "../../../report/scenario-columns.ts";
 
 type Scenario = Report["scenarios"][number];
@@ -29,17 +30,19 @@ export function provesNothing({ verdict, skipKind }: Scenario): boolean {
   return verdict === "skip" || (skipKind !== undefined && !OF_SOURCES.includes(skipKind));
 }
 
-/** What a passing cell did not test, if that gap could hide harm in any service. */
+/** What the run left out of the column, if that gap could hide harm in any service. */
 export function leftOutOf(column: SituationId, report: Report): string | undefined {
   const [gap] = gapsAmong(scenariosIn(column, report).filter(provesNothing), report);
   return gap?.fix && gap.rank >= RANKS.likely ? `not tested: ${wordsFor(gap, report)}` : undefined;
 }
 
-/** The caveat for each passing cell of a `--url` run without `--effects`. */
-export function onlyResponses({ recipe, books }: Report): string | undefined {
-  if (recipe?.source.kind !== "direct" || books.effects) return undefined;
-  const path = recipe.source.request.replace(/^\S+ |\?.*/gs, "");
-  return `only responses were judged, which can hide a duplicate → name the list: --effects ${shellWord(`GET ${path}`)}`;
+/** Why no cell passes in a run that watches no effects. */
+export function onlyResponses(report: Report): string | undefined {
+  if (!isResponsesOnly(report)) return undefined;
+  const source = report.recipe?.source;
+  const list = source?.kind === "direct" && `GET ${source.request.replace(/^\S+ |\?.*/gs, "")}`;
+  const fix = list ? `name the list: --effects ${shellWord(list)}` : "add `effects` to the target file";
+  return `only responses were judged, which can hide a duplicate → ${fix}`;
 }
 
 /** Explains a cell in which no trial reached its situation. */

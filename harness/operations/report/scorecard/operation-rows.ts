@@ -51,16 +51,17 @@ export function operationRows(judgement: Judgement, report: Report): readonly Re
         result: "inconclusive",
         reason: isAsked ? QUESTION_IS_OPEN : (open?.reason ?? report.reasons[0]),
       };
-    const reason = limitOfPass(report);
-    return { ...row, ...repeat, result: "pass", ...(reason && { reason }) };
+    if (use.trials.length === 0) return { ...row, result: "skip", reason: "not tested: no trial sent it" };
+    if (hasUncheckedEffects(report))
+      return { ...row, ...repeat, result: "skip", reason: "not proved: its effects were not checked" };
+    return { ...row, ...repeat, result: "pass", ...(report.limits && { reason: "apart from documented limits" }) };
   });
 }
 
-function limitOfPass({ summary, limits, verdict }: Report): string | undefined {
+function hasUncheckedEffects({ summary, verdict }: Report): boolean {
   const state = summary?.twice.state;
   // Ignores an `inconclusive` state if the whole run is inconclusive, because another route may have caused it.
-  const isUnchecked = state === "unchecked" || (state === "inconclusive" && verdict !== "inconclusive");
-  return isUnchecked ? "its effects were not checked" : limits && "apart from documented limits";
+  return state === "unchecked" || (state === "inconclusive" && verdict !== "inconclusive");
 }
 
 /** Whether the run would stay inconclusive even if the user answered all its questions about tables. */

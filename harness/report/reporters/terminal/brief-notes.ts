@@ -38,7 +38,7 @@ export function briefNotes(
 ): readonly Lines[] {
   const findings = numberedFindings(report);
   const hasQuestions = findings.some((one) => "question" in one);
-  const { undecided, untested, ofTicks } = reasonsOfCells(card, hasQuestions);
+  const { undecided, untested } = reasonsOfCells(card, hasQuestions);
   const linesOf = (texts: Lines, indent = ""): Lines => texts.flatMap((one) => paragraph(one, options.width, indent));
   const list = (heading: string, texts: Lines): Lines =>
     texts.length === 0 ? [] : [colors.bold(heading), ...linesOf(texts, "  ")];
@@ -56,7 +56,7 @@ export function briefNotes(
   const crosses = findings.flatMap((one) => crossLines(report, one)).slice(0, SHOWN_MAX.notes);
   const obstacles = openLines(report, result, options).filter((one) => !(hasQuestions && ASKS.test(one)));
   const open = [...undecided, ...few(obstacles, SHOWN_MAX.reasons, "reason")];
-  const gaps = [...untested, ...few([...gapLines(report, options), ...ofTicks], SHOWN_MAX.reasons, "reason")];
+  const gaps = [...untested, ...few(gapLines(report, options), SHOWN_MAX.reasons, "reason")];
   return [
     [...crashes, ...linesOf(few(warnings, SHOWN_MAX.warnings, "warning")).map(colors.yellow)],
     linesOf([...watchedLines(report), ...crosses, ...notes]),

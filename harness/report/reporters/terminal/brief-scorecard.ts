@@ -26,7 +26,7 @@ function withMergedCells(row: ScoreRow): ScoreRow {
   const [kind, ...others] = grouped(cells, ({ mark, reason }) => `${mark} ${reason}`).values();
   const isUntested = cells.every(({ mark, trials }) => trials.length === 0 && ["skip", "inconclusive"].includes(mark));
   if (!isUntested || kind?.[0].reason === undefined || others.length > 0 || cells.length < 2) return row;
-  return { ...row, footnote: undefined, cells: [], text: `not tested: ${kind[0].reason}` };
+  return { ...row, footnote: undefined, cells: [], text: `not tested: ${kind[0].reason.replace(HEADING, "")}` };
 }
 
 /** Drops footnotes, and columns that apply to no route. With `hasFindings`, also drops the row for the whole run. */
@@ -49,12 +49,12 @@ export function bareScorecard(card: Scorecard, hasFindings: boolean): Scorecard 
   return { ...card, columns: card.columns.filter(occurs), rows, footnotes: [], legend, meanings };
 }
 
-/** Replaces the cells of a passed row by a sentence if all are dashes, which would look wrong next to a tick. */
+/** Replaces a row of dashes by a sentence if its trials have passed, which the dashes would hide. */
 function withPassInWords(row: ScoreRow): ScoreRow {
   const hasOnlyDashes = row.cells.every(({ mark }) => mark === "skip" || mark === "impossible");
   const trials = row.cells.flatMap((one) => one.trials);
-  const hasPassed = row.mark === "pass" && trials.length > 0 && trials.every(({ result }) => result === "right");
-  if (!hasOnlyDashes || !hasPassed) return row;
+  const hasPassed = trials.length > 0 && trials.every(({ result }) => result === "right");
+  if (!hasOnlyDashes || !hasPassed || !["pass", "skip"].includes(row.mark)) return row;
   return { ...row, cells: [], text: `${counted(trials.length, "trial")} passed, but no column had all its trials` };
 }
 
@@ -74,13 +74,13 @@ const HEADING = /^(not tested: |the route is undecided, because )/;
 export const ASKS = /\ba question (about .* )?is open$|\banswer the question( about .*)?$/;
 
 /**
- * One line for each reason, those with advice first. `ofTicks` lists the gaps in passed cells that the user can close.
- * With `hasQuestions`, the questions are printed elsewhere, so reasons that only refer to them are omitted.
+ * One line for each reason, those with advice first. With `hasQuestions`, the questions are printed elsewhere, so
+ * reasons that only refer to them are omitted.
  */
 export function reasonsOfCells(
   { rows, footnotes }: Scorecard,
   hasQuestions: boolean,
-): Record<"undecided" | "untested" | "ofTicks", readonly string[]> {
+): Record<"undecided" | "untested", readonly string[]> {
   const places = rows.flatMap((row): Place[] => [
     row,
     ...row.cells.map((cell) => ({ ...cell, route: row.route, column: cell.title })),
@@ -93,11 +93,9 @@ export function reasonsOfCells(
     return { line, isAdvice: ADVICE.test(text), marks: same.map(({ mark }) => mark) };
   });
   reasons.sort((one, other) => Number(other.isAdvice) - Number(one.isAdvice));
-  const lists = grouped(reasons, ({ marks, isAdvice }) =>
-    (["inconclusive", "skip", isAdvice && "pass"] as const).find((one) => one && marks.includes(one)),
-  );
-  const linesOf = (mark: "inconclusive" | "skip" | "pass") => (lists.get(mark) ?? []).map(({ line }) => line);
-  return { undecided: linesOf("inconclusive"), untested: linesOf("skip"), ofTicks: linesOf("pass") };
+  const lists = grouped(reasons, ({ marks }) => (["inconclusive", "skip"] as const).find((one) => marks.includes(one)));
+  const linesOf = (mark: "inconclusive" | "skip") => (lists.get(mark) ?? []).map(({ line }) => line);
+  return { undecided: linesOf("inconclusive"), untested: linesOf("skip") };
 }
 
 /** Names the cells that share a reason, such as `user, races of POST /orders`. */

@@ -1,7 +1,4 @@
-/**
- * Merges footnotes of ticks and dashes that differ only in a list of names, such as field names. The brief report uses
- * this.
- */
+/** Merges the footnotes of dashes that differ only in a list of names, such as field names, for the brief report. */
 
 import { grouped } from "../../../core/grouped.ts";
 import type { Scorecard } from "../scorecard.ts";
@@ -13,7 +10,7 @@ const AROUND_NAMES = /^((?:[^\s,.]+ ){4,}?)((?:[^\s,]+, )*[^\s,]+)(\. .*)$/;
 export function withFewFootnotes(card: Scorecard): Scorecard {
   const cells = card.rows.flatMap((row) => row.cells);
   const parts = card.footnotes.map((text, index) => {
-    const mayMerge = cells.some(({ footnote, mark }) => footnote === index + 1 && ["pass", "skip"].includes(mark));
+    const mayMerge = cells.some(({ footnote, mark }) => footnote === index + 1 && mark === "skip");
     const [, start = text, names = "", end = ""] = (mayMerge && AROUND_NAMES.exec(text)) || [];
     return { number: index + 1, start, names: names.split(", "), end };
   });
