@@ -33,7 +33,9 @@ export function provesNothing({ verdict, skipKind }: Scenario): boolean {
 /** What the run left out of the column, if that gap could hide harm in any service. */
 export function leftOutOf(column: SituationId, report: Report): string | undefined {
   const [gap] = gapsAmong(scenariosIn(column, report).filter(provesNothing), report);
-  return gap?.fix && gap.rank >= RANKS.likely ? `not tested: ${wordsFor(gap, report)}` : undefined;
+  if (!gap?.fix || gap.rank < RANKS.likely) return undefined;
+  // Names the gap, because the other trials of this column needed no target file.
+  return `not tested: ${wordsFor(gap, report, gapText({ ...gap, fix: "idemproof init" }))}`;
 }
 
 /** Why no cell passes in a run that watches no effects. */
@@ -96,7 +98,7 @@ function gapsAmong(scenarios: readonly Scenario[], { watched, orders }: Report):
 }
 
 /** Describes a gap with its fix. A `--url` run gets a flag as the fix, because it has no target file. */
-function wordsFor(gap: Gap, { recipe }: Report): string {
+function wordsFor(gap: Gap, { recipe }: Report, withoutFlag = NEEDS_FILE): string {
   if (recipe?.source.kind !== "direct" || gap.fix === undefined || gap.rank === RANKS.leftOut) return gapText(gap);
-  return gap.flag ? gapText({ ...gap, fix: gap.flag }) : NEEDS_FILE;
+  return gap.flag ? gapText({ ...gap, fix: gap.flag }) : withoutFlag;
 }
