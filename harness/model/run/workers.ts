@@ -16,7 +16,7 @@ export type WorkerMessage =
       readonly type: "end";
       /** Why the worker has not finished its trials. */
       readonly error?: string;
-      /** The variables of each script, by the reference of its trial. */
+      /** The environment variables that each reproduction script needs, by the reference of its trial. */
       readonly variables: readonly (readonly [string, Readonly<Record<string, string>>])[];
     };
 

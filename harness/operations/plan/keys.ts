@@ -14,7 +14,7 @@ export function keyOf(operation: string): string {
   return `\${uuid:${operation}}`;
 }
 
-/** Gives an attempt the same body as another operation, where the target accepts one body under two keys. */
+/** Gives an attempt the body of another operation, if the target accepts one body under two keys. */
 export function bodyOf(
   { repeatsReference }: Pick<PlanContext, "repeatsReference">,
   operation: string,

@@ -28,7 +28,7 @@ export class ChangedRoutes {
   #isDone = false;
   /** The routes that the target file leaves out. */
   #untested: ReadonlySet<string> = new Set();
-  /** For each route that is not selected: the lists of its requests. */
+  /** For each route that is not selected: the trial lists, one for each of its requests. */
   readonly #unselected = new Map<string, readonly RouteList[]>();
 
   constructor(journey: JourneyRun, unrun: UnrunWrites) {
