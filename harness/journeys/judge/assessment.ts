@@ -73,7 +73,7 @@ function underEachAnswer(group: RouteGroup, trial: RouteTrial): Assessment | und
   return isRetry && isClearer ? { ...ifOnce, ifAllowed } : ifAllowed;
 }
 
-function failingIn({ differences }: Assessment): readonly StateDifference[] {
+export function failingIn({ differences }: Assessment): readonly StateDifference[] {
   return differences.flatMap(({ level, difference }) => (level === "failure" ? difference : []));
 }
 

@@ -1,15 +1,17 @@
 /**
  * Finds a duplicate write that is not new, although only the branch fails the trial. The branch adds a guard against
- * repeats, and that guard fails. The merge base has no guard, so it passes, but a plain repeat ends there in the same way.
+ * repeats, and that guard fails. The merge base has no guard, so it passes, but a repeat ends there in the same way.
  */
 import { grouped } from "../../core/grouped.ts";
 import { NEW_KEY } from "../../model/run/key-use.ts";
 import type { RouteGroup, RouteTrial } from "../../model/run/route-group.ts";
-import { isNumeric, type StateChange, type StateDifference, siteOfDifference } from "../../model/run/state-changes.ts";
+import { isNumeric, type StateChange, type StateDifference } from "../../model/run/state-changes.ts";
 import { isExtra, placeOfWrong } from "../../model/run/wrong-place.ts";
+import { failingIn } from "./assessment.ts";
 import { assessmentsOf } from "./counted-trials.ts";
 import { differencesFrom, isSurplus } from "./differences.ts";
 import { cleanOf, writesOnce } from "./right-ends.ts";
+import { rolesIn } from "./route-roles.ts";
 import { wrongPlacesOf } from "./wrong-places.ts";
 
 /** Sizes are compared to this many decimals, which removes the error of binary fractions. */
@@ -27,8 +29,10 @@ export function isDoubledOnBase(
       if (trial.end.identity?.name !== name || !wrongPlacesOf(assessment).includes(wrong)) return [];
       const base = ofBase.find((one) => one.name === group.name);
       if (base === undefined || !runsAgain(base) || runsAgain(group) || !isRepeated(group, trial)) return false;
-      const sites = surplusSitesIn(group, trial, place);
-      return sites.length > 0 && endsAsRepeat(base, group, trial, place) && hasNoGuardIn(base, trial, place, sites);
+      const now = differencesIn(group, trial, place);
+      // Two requests that both count may fail for another reason than their second row, such as a stale total.
+      const isOfRepeat = failingIn(assessment).every((one) => one.change.place !== place || isAmong(now, one));
+      return isOfRepeat && endsAsOnBase(base, group, trial, place) && hasNoGuardIn(base, trial, place, now);
     }),
   );
   return isExtra(wrong) && results.length > 0 && results.every(Boolean);
@@ -44,24 +48,40 @@ function isRepeated({ name }: RouteGroup, { sent, end }: RouteTrial): boolean {
 }
 
 /**
- * Whether the trial leaves `place` as whole repeats do on the base. Less is not enough: a transfer that doubles only its
- * debit loses money.
+ * Whether the trial ends as a repeat can end on the base, in `place` and in all else that the base writes. Less is not
+ * enough: a transfer that doubles only its debit loses money.
  */
-function endsAsRepeat(base: RouteGroup, group: RouteGroup, trial: RouteTrial, place: string): boolean {
-  const repeat = cleanOf(base, [base.name, base.name]);
-  if (repeat === undefined) return false;
-  const [before, now] = [differencesIn(base, repeat, place), differencesIn(group, trial, place)];
-  const [rowsOfBase, rows] = [rowsIn(base, place), rowsIn(group, place)];
-  // A column such as a running total differs in each row, so it does not show which row is copied.
-  const columns = Object.keys(Object.assign({}, ...rowsOfBase.map(({ cells }) => cells))).filter((column) =>
-    before.every(
-      ({ side, change }) => side !== "extra" || rowsOfBase.some(({ cells }) => cells[column] === change.cells[column]),
-    ),
+function endsAsOnBase(base: RouteGroup, group: RouteGroup, trial: RouteTrial, place: string): boolean {
+  const logs = rolesIn(group).map(({ name }) => name);
+  const places = [place, ...writesOnce(base).flatMap((one) => (logs.includes(one.place) ? [] : one.place))];
+  const plays = base.trials.filter(
+    (play) =>
+      isRepeated(base, play) &&
+      play.sent.length <= trial.sent.length &&
+      (play.fault === undefined || trial.fault !== undefined),
   );
-  const expected = patternOf(before, rowsOfBase, columns, 1);
-  return (
-    now.every((one) => before.some((other) => other.side === one.side && other.column === one.column)) &&
-    trial.sent.some((_, repeats) => repeats > 0 && patternOf(now, rows, columns, repeats) === expected)
+  const isAlike = (play: RouteTrial, repeats: number, at: string): boolean => {
+    const [before, now] = [differencesIn(base, play, at), differencesIn(group, trial, at)];
+    const columns = copiedColumnsOf(rowsIn(base, at), before);
+    return (
+      now.every((one) => isAmong(before, one)) &&
+      patternOf(now, rowsIn(group, at), columns, repeats) === patternOf(before, rowsIn(base, at), columns, 1)
+    );
+  };
+  return plays.some((play) =>
+    trial.sent.some((_, repeats) => repeats > 0 && places.every((at) => isAlike(play, repeats, at))),
+  );
+}
+
+function isAmong(all: readonly StateDifference[], { side, column }: StateDifference): boolean {
+  return all.some((one) => one.side === side && one.column === column);
+}
+
+/** The columns in which each extra row equals one of `rows`. A running total is not among them. */
+function copiedColumnsOf(rows: readonly StateChange[], differences: readonly StateDifference[]): string[] {
+  const extra = differences.filter(({ side }) => side === "extra");
+  return [...new Set(rows.flatMap(({ cells }) => Object.keys(cells)))].filter((column) =>
+    extra.every(({ change }) => rows.some(({ cells }) => cells[column] === change.cells[column])),
   );
 }
 
@@ -92,26 +112,27 @@ function patternOf(
 }
 
 /**
- * Whether each of the base's plays of this trial doubles `sites` too. One that does not shows a guard, such as a lock.
- * The base has no play of a trial that targets the new guard.
+ * Whether each of the base's plays of this trial has the surplus of `now` too. One that does not shows a guard, such as
+ * a lock. The base has no play of a trial that targets the new guard.
  */
-function hasNoGuardIn(base: RouteGroup, { end: { identity } }: RouteTrial, place: string, sites: string[]): boolean {
+function hasNoGuardIn(
+  base: RouteGroup,
+  { end: { identity } }: RouteTrial,
+  place: string,
+  now: readonly StateDifference[],
+): boolean {
   return [...assessmentsOf(base)].every(([play, assessment]) => {
     const isSame = play.end.identity?.name === identity?.name && play.end.identity?.nth === identity?.nth;
     if (!isSame || !isRepeated(base, play)) return true;
     // If the base accepts each request of a race and fails it, a lost update can hide the second change of a column.
     const acceptsAll = play.end.responses.every(({ reading }) => reading === "success");
     const mayHide = play.fault === undefined && acceptsAll && wrongPlacesOf(assessment).length > 0;
-    const before = surplusSitesIn(base, play, place);
-    return sites.every((site) => before.includes(site) || (mayHide && site !== place));
+    const before = differencesIn(base, play, place).filter(isSurplus);
+    return now.filter(isSurplus).every((one) => isAmong(before, one) || (mayHide && one.side === "other"));
   });
 }
 
-/** The tables and columns of `place` in which the trial leaves more than a single request does. */
-function surplusSitesIn(group: RouteGroup, trial: RouteTrial, place: string): string[] {
-  return differencesIn(group, trial, place).filter(isSurplus).map(siteOfDifference);
-}
-
+/** Where the trial leaves `place` different from a single request. */
 function differencesIn(group: RouteGroup, trial: RouteTrial, place: string): readonly StateDifference[] {
   const once = cleanOf(group, [group.name]);
   return once ? differencesFrom(group, trial, once).filter(({ change }) => change.place === place) : [];

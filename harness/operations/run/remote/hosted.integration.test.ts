@@ -25,7 +25,7 @@ async function runAt(options: SandboxOptions, ...flags: string[]) {
   expect(stdout + stderr + (await readFile(join(directory, "history.ndjson")))).not.toContain(SANDBOX_TOKEN);
   const report: Report = JSON.parse(stdout);
   const failed = report.invariants.flatMap(({ id, verdict }) => (verdict === "fail" ? id : []));
-  const atOnce = report.routes?.[0]?.cells?.find(({ situation }) => situation === "at-once")?.state;
+  const atOnce = report.routes?.[0]?.cells?.find(({ situation }) => situation === "at-once");
   return { ...report, failed, atOnce, truth };
 }
 
@@ -47,13 +47,15 @@ test.concurrent("a service that executes every request fails within the cap, beh
 
 test.concurrent("a 429 for a duplicate in flight is no rate limit, and equal objects of others are no duplicates", async () => {
   const { verdict, spent, atOnce } = await runAt({ conflict: 429, hasNoText: true, latencyMs: 60 });
-  expect({ verdict, atOnce, ...spent }).toMatchObject({ verdict: "pass", atOnce: "pass", conflictsWith429: true });
+  expect({ verdict, ...spent }).toMatchObject({ verdict: "pass", conflictsWith429: true });
+  expect(atOnce?.trials).toContainEqual(expect.objectContaining({ name: "duplicates-at-once", result: "right" }));
+  expect(atOnce?.reason).toMatch(/→ idemproof init$/);
 });
 
 test.concurrent("a hidden race fails without a marker, and a link to another host gets no request", async () => {
   using other = await startSandbox();
   const { atOnce } = await runAt({ defect: "race", hasNoText: true, latencyMs: 60, linksTo: other.url });
-  expect([atOnce, other.truth.requests]).toEqual(["fail", 0]);
+  expect([atOnce?.state, other.truth.requests]).toEqual(["fail", 0]);
 });
 
 test.concurrent("a part of a list proves a duplicate, and no loss", async () => {
