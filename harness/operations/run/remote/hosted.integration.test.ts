@@ -84,7 +84,7 @@ test.concurrent("a 403 that a fresh request gets only at speed is throttling, an
   expect([limited.failed, limited.spent?.throttlesWith]).toEqual([[], [403]]);
   const { spent, atOnce } = await runAt({ conflict: 503, latencyMs: 60 }, "--only", "duplicates-at-once");
   expect([spent?.throttled, spent?.throttlesWith]).toEqual([0, undefined]);
-  expect(atOnce).not.toBe("undecided");
+  expect(atOnce?.state).not.toBe("undecided");
 });
 
 test.concurrent("a limit without a burst leaves the race undecided, and the cap to the retries", async () => {
