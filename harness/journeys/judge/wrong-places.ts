@@ -4,15 +4,15 @@
  */
 import { grouped } from "../../core/grouped.ts";
 import { placeOfRule, RESPONSE, wrongAt } from "../../model/run/wrong-place.ts";
-import type { Assessment } from "./assessment.ts";
+import { type Assessment, failingIn } from "./assessment.ts";
 import { isSurplus } from "./differences.ts";
 
 /** Returns sorted labels for everything that fails the trial, or an empty list if nothing does. */
 export function wrongPlacesOf(assessment: Assessment): string[] {
-  const { differences, response } = assessment.ifAllowed ?? assessment;
+  const judged = assessment.ifAllowed ?? assessment;
+  const { response } = judged;
   if (response?.ownerRules) return response.ownerRules.map((name) => wrongAt(placeOfRule(name), "broken")).sort();
-  const failing = differences.flatMap(({ level, difference }) => (level === "failure" ? difference : []));
-  const ofState = [...grouped(failing, ({ change }) => change.place)].map(([place, all]) =>
+  const ofState = [...grouped(failingIn(judged), ({ change }) => change.place)].map(([place, all]) =>
     wrongAt(place, all.some(isSurplus) ? "extra" : "missing"),
   );
   // Omit the label for too many successes if the state is wrong too, because their number depends on timing.
