@@ -9,7 +9,7 @@ import type { RouteGroup, RouteTrial } from "../../model/run/route-group.ts";
 import { type StateDifference, siteOfDifference } from "../../model/run/state-changes.ts";
 import type { Harm } from "../../model/target/harm.ts";
 import { repeatInWords } from "../../model/target/journeys.ts";
-import type { Assessment } from "./assessment.ts";
+import { type Assessment, failingIn } from "./assessment.ts";
 import { brokenRulesText } from "./broken-rules.ts";
 import { amountsOf, routeLineOf, wordsOf } from "./counted-trials.ts";
 import { byHarm } from "./roles/rank.ts";
@@ -25,11 +25,7 @@ const OTHERS_NAMED_MAX = 3;
 export function factsOfFailure(group: RouteGroup, trial: RouteTrial, assessment: Assessment) {
   const { clean, differences } = assessment;
   const response = assessment.response?.level === "failure" ? assessment.response : null;
-  const failing = byHarm(
-    group,
-    differences.flatMap(({ level, difference }) => (level === "failure" ? difference : [])),
-    (trial as ConfirmedTrial).plan?.contested,
-  );
+  const failing = byHarm(group, failingIn(assessment), (trial as ConfirmedTrial).plan?.contested);
   const ranked = withStatisticsLast(failing, trial);
   const worst = ranked[0] && mainDifference(ranked[0], ranked);
   const others = ranked.filter((one) => one !== worst);
