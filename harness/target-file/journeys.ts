@@ -50,12 +50,10 @@ function problemsOf({ command, file, suite }: Json, directory: string, start: Js
     .map((path) => `found no file ${path}, expected a path that starts at the folder of the target file`);
 }
 
-function suiteProblems(other: unknown, { compose, sandbox }: Json): readonly string[] {
+function suiteProblems(other: unknown, { compose }: Json): readonly string[] {
   if (other !== undefined) return ["found `suite` beside `command` or `file`, expected one of them: make two journeys"];
   if (compose !== undefined)
     return ["found `suite` and `start.compose`, expected `start.command`: a suite runs in the sandbox of the service"];
-  if (sandbox === undefined)
-    return ["found `suite` and no `start.sandbox`, expected `sandbox: true`: a suite may reset your own database"];
   return [];
 }
 

@@ -9,6 +9,8 @@ export function misbehaving(behaviour: string, after: number | "start" = 0): str
   return `exec ${process.execPath} ${SERVER} ${behaviour} ${after}`;
 }
 
+const START = { command: misbehaving("none"), env: { PORT: "${port}" }, replicas: 1, ready: "GET /health" };
+
 /** Writes target.yaml and returns the folder. `start` is merged into its default. Other keys replace their defaults. */
 export async function writeTargetFolder(
   folder: string,
@@ -17,7 +19,8 @@ export async function writeTargetFolder(
   const request = { method: "POST", path: "/orders", body: { amount: 1, reference: "${operation}" } };
   const file = {
     name: "tested",
-    start: { command: misbehaving("none"), env: { PORT: "${port}" }, replicas: 1, ready: "GET /health", ...start },
+    // Without a sandbox, a test can read the files that its commands write.
+    start: { ...START, sandbox: false, ...start },
     callers: { alice: { headers: { authorization: "Bearer alice-token" } } },
     operations: { create: { request, success: [201], outcome: ["/amount"] } },
     effects: { http: "GET /ledger", rows: "/rows", columns: { operation: "/operation" } },

@@ -127,9 +127,9 @@ export const start = z.strictObject({
     .default(20_000)
     .describe("The timeout for a replica's start. A replica that makes progress gets more time"),
   sandbox: sandbox
-    .optional()
+    .default(true)
     .describe(
-      "`true`: all commands except `install` run in a copy of the project, and cannot change your files. They can connect only to the run's servers and their own ports. `{ allow: [localhost:9080, ./test.db] }` adds exceptions",
+      "The commands cannot change your data, and can connect only to the run's servers and their own ports. `install` can also download. `{ allow: [localhost:9080, ./test.db] }` adds exceptions, and `false` removes all protection",
     ),
   storeProxy: z
     .boolean()

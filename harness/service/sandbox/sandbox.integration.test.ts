@@ -128,10 +128,10 @@ test("install runs outside the sandbox, and the output says so", async () => {
   expect(stderr).toContain("running start.install, outside the sandbox");
 });
 
-test("a file without the line runs as before, and its run proposes the line", async () => {
-  const { done, stderr } = await migrated(() => ({}));
-  expect(done).toEqual(ALL);
-  expect(stderr).toContain("set `start.sandbox: true` in the target file");
+test("the sandbox is on unless the file says `sandbox: false`", async () => {
+  const [unset, off] = await Promise.all([undefined, false].map((sandbox) => migrated(() => ({ sandbox }))));
+  expect([unset?.done, unset?.database]).toEqual([OWN, SQLITE]);
+  expect(off?.done).toEqual(ALL);
 });
 
 test("without a sandbox, a run names what is at risk and starts nothing", { tags: "linux" }, async () => {

@@ -82,8 +82,6 @@ export class Sandbox {
       const outside = STEPS.filter((step) => start[step] !== undefined).map((step) => `start.${step}`);
       return outside.length === 0 ? null : sayOnce(`the isolation of the stack does not cover ${LIST.format(outside)}`);
     }
-    if (start.sandbox === undefined)
-      return sayOnce(`no sandbox, ${AT_RISK}. To prevent that, set \`start.sandbox: true\` in the target file`);
     const [allow, directory] = [start.sandbox === true ? [] : start.sandbox.allow, serviceDirectory(target)];
     const protection = await protectionOf(reaper, target, allow, options);
     await install();
