@@ -24,7 +24,7 @@ ENV XDG_CACHE_HOME=/var/cache/idemproof
 # The image also runs with any `--user`. PostgreSQL's initdb refuses a user without a name, so one short run puts its
 # result into the cache.
 USER 65534:65534
-RUN cd /tmp && { idemproof run --quick --only missing-key --report-dir /tmp/first-run; rm -rf /tmp/first-run; } \
+RUN cd /tmp && { idemproof run reference --quick --only missing-key --report-dir /tmp/first-run; rm -rf /tmp/first-run; } \
   && ls "$XDG_CACHE_HOME"/idemproof/postgres/*/*.tar
 # Root stays the default, so that it can write to any mounted folder, and an image FROM this one can install packages.
 USER 0:0

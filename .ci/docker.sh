@@ -106,7 +106,7 @@ nothing_left() {
 }
 
 container_run() {
-  node dist/harness/cli/main.js run --database container --quick --only duplicates-at-once --report-dir "$work/run"
+  node dist/harness/cli/main.js run reference --database container --quick --only duplicates-at-once --report-dir "$work/run"
 }
 
 composed_run() {
@@ -125,13 +125,13 @@ build_image() {
 image_run() {
   mkdir -p "$work/project"
   docker run --rm --init --network none --volume "$work/project:/work" idemproof-ci/idemproof \
-    run --quick --only duplicates-at-once,database-link && [ -f "$work/project/reports/latest/report.html" ]
+    run reference --quick --only duplicates-at-once,database-link && [ -f "$work/project/reports/latest/report.html" ]
 }
 
 # No line of /etc/passwd names this user.
 rootless_run() {
   docker run --rm --init --network none --user 12345:12345 --cap-drop ALL idemproof-ci/idemproof \
-    run --quick --only retry-after-answer
+    run reference --quick --only retry-after-answer
 }
 
 # The mounted repository belongs to another user.
@@ -156,7 +156,7 @@ export IDEMPROOF_TOXIPROXY_IMAGE=idemproof-ci/toxiproxy:2.12.0
 [ ! -e /.dockerenv ] || export TESTCONTAINERS_HOST_OVERRIDE=127.0.0.1
 
 part "container backends" container_tests dist/harness/service/containers
-part "run --database container" retry_inconclusive container_run
+part "run reference --database container" retry_inconclusive container_run
 has_plugin=$(docker compose version 2>/dev/null)
 [ -z "$has_plugin" ] || part "start.compose" stack_tests
 part "docker-compose.yml" retry_inconclusive composed_run

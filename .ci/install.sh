@@ -42,7 +42,7 @@ way() {
   quiet_step "install: $name" retry_inconclusive "${command[@]}"
 }
 
-run="run --quick --only retry-after-answer --report-dir reports"
+run="run reference --quick --only retry-after-answer --report-dir reports"
 
 tarball() { way "a tarball" "npm install '$package' && npx idemproof $run"; }
 with_npx() { way "npx" "npx --yes --package '$package' idemproof $run"; }

@@ -12,7 +12,17 @@ let ran: Ran = { code: null, stdout: "", stderr: "" };
 beforeAll(async () => {
   directory = await mkdtemp(join(tmpdir(), "idemproof-commands-"));
   const only = ["--only", "retry-after-answer,duplicates-at-once"];
-  ran = await idemproof(["run", "--rounds", "3", "--seed", "7", "--report-dir", join(directory, "run"), ...only]);
+  ran = await idemproof([
+    "run",
+    "reference",
+    "--rounds",
+    "3",
+    "--seed",
+    "7",
+    "--report-dir",
+    join(directory, "run"),
+    ...only,
+  ]);
 });
 
 afterAll(() => rm(directory, { recursive: true, force: true }));
@@ -43,9 +53,10 @@ test("a run writes its history, five reports, and logs", async () => {
 });
 
 test.each([["run"], ["zoo"], ["bench"]])("%s does not write where another process is writing", async (command) => {
+  const target = command === "zoo" ? [] : ["reference"];
   const path = join(directory, `claimed-by-${command}`);
   await using _ = await ReportDirectory.claim(path);
-  const { code, stdout, stderr } = await idemproof([command, "--report-dir", path]);
+  const { code, stdout, stderr } = await idemproof([command, ...target, "--report-dir", path]);
   expect({ code, stdout }).toEqual({ code: 2, stdout: "" });
   expect(stderr).toContain(`is being written by process ${process.pid} (`);
   expect(stderr).toContain("wait for it or give another --report-dir");
@@ -128,8 +139,8 @@ test("list contracts prints every promise as a target file would contain it", as
 
 test.each([
   [["fly"], "unknown command 'fly'"],
-  [["run", "--only", "duplicate-at-once"], "did you mean duplicates-at-once?"],
-  [["run", "--only", ""], "--only: found nothing, expected the id of a scenario"],
+  [["run", "reference", "--only", "duplicate-at-once"], "did you mean duplicates-at-once?"],
+  [["run", "reference", "--only", ""], "--only: found nothing, expected the id of a scenario"],
   [["run", "--report-dir", ""], "Expected the path of a folder"],
   [["run", "--rounds", "0"], "Expected a whole number from 1 to"],
   [["run", "no-such.yaml"], "no-such.yaml: the target file cannot be read"],

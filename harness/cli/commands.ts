@@ -112,14 +112,14 @@ export const COMMANDS: readonly ListedCommand[] = [
   {
     name: "detect",
     group: "Test deeper",
-    usage: "[options] <target>",
+    usage: "[options] [target]",
     description: "show how a service treats keys, beside what its contract promises",
     load: async () => withVerbose((await import("./detect.ts")).detectCommand()),
   },
   {
     name: "matrix",
     group: "Test deeper",
-    usage: "[options] <targets...>",
+    usage: "[options] [targets...]",
     description: "test several targets, and compare them in one table",
     load: async () => withVerbose((await import("./matrix/matrix.ts")).matrixCommand()),
   },
@@ -147,7 +147,7 @@ export const COMMANDS: readonly ListedCommand[] = [
   {
     name: "contract",
     group: "Look up",
-    usage: "[options] <target>",
+    usage: "[options] [target]",
     description: "print a retry guide for the clients of an API",
     load: async () => withVerbose((await import("./contract.ts")).contractCommand()),
   },

@@ -11,6 +11,7 @@ import { isDescribedAsIn } from "../model/run/replay-settings.ts";
 import { withoutEnvironment } from "../model/target/secrets.ts";
 import type { DescribedTarget } from "../model/target/target.ts";
 import type { Report } from "../report/report.ts";
+import { TARGET_HELP } from "./options/options.ts";
 
 interface Options {
   readonly report?: string;
@@ -20,13 +21,13 @@ const LAST_REPORT = join("reports", "latest", "report.json");
 
 export function contractCommand(): Command {
   return new Command("contract")
-    .argument("<target>", "a target file, or its folder")
+    .argument("[target]", TARGET_HELP)
     .option("--markdown", "print Markdown, which is the only format")
     .option(
       "--report <path>",
       `a run's report.json or folder; the guide marks the promises that this run verified (default: ${LAST_REPORT})`,
     )
-    .action(async (path: string, { report = LAST_REPORT }: Options) => {
+    .action(async (path: string | undefined, { report = LAST_REPORT }: Options) => {
       const target = await chosenTarget(path);
       checkHasKeys(target, "contract");
       process.stdout.write(withoutEnvironment(clientGuide(target.file, target.contract, await runOf(target, report))));

@@ -3,6 +3,7 @@ import { Command } from "commander";
 import { backendsOf, type EnvironmentChoices } from "../api/run/backends.ts";
 import { chosenTarget } from "../api/target/chosen-target.ts";
 import { checkHosts } from "../api/target/hosts.ts";
+import { ownTarget } from "../api/target/named-target.ts";
 import { checkHasKeys } from "../api/target/part-scenarios.ts";
 import { firstLook } from "../api/terminal/first-look.ts";
 import { several } from "../api/terminal/repeatable-options.ts";
@@ -17,6 +18,7 @@ import { type ComparedPromise, compared, type Nearness, nearest } from "../opera
 import type { Observation } from "../operations/detect/promises/observation.ts";
 import { observe } from "../operations/detect/promises/observe.ts";
 import { addDatabaseOption } from "./options/environment-options.ts";
+import { TARGET_HELP } from "./options/options.ts";
 
 interface Options extends EnvironmentChoices {
   readonly allowHost?: readonly string[];
@@ -24,11 +26,11 @@ interface Options extends EnvironmentChoices {
 }
 
 export function detectCommand(): Command {
-  return addDatabaseOption(new Command("detect").argument("<target>", "a target file, or its folder"))
+  return addDatabaseOption(new Command("detect").argument("[target]", TARGET_HELP))
     .option("--allow-host <host>", "allow requests to this remote host (repeatable)", several)
     .option("--json", "print the result as JSON")
-    .action(async (path: string, options: Options) => {
-      process.exitCode = await detect(path, options);
+    .action(async (path: string | undefined, options: Options) => {
+      process.exitCode = await detect(path ?? ownTarget(), options);
     });
 }
 

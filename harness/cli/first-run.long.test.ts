@@ -41,7 +41,10 @@ function firstRun(...args: readonly string[]): Promise<Ran> {
     IDEMPROOF_TOXIPROXY_RELEASES: `http://127.0.0.1:${(releases.address() as AddressInfo).port}`,
   };
   const only = ["--only", "missing-key,declined-charge,processor-link"];
-  return idemproof(["run", "--quick", "--seed", "1", ...only, "--report-dir", join(folder, "out"), ...args], { env });
+  return idemproof(
+    ["run", "reference", "--quick", "--seed", "1", ...only, "--report-dir", join(folder, "out"), ...args],
+    { env },
+  );
 }
 
 /** Fails the download after the scenarios that need no Toxiproxy have finished, and returns the verdicts. */

@@ -33,7 +33,7 @@ test("fuzz shrinks a failure to numbered steps, which check and replay show agai
 
 test("fuzz does not accuse the reference", { timeout: 400_000 }, async () => {
   const fuzz = async (budget: string) =>
-    idemproof(["fuzz", "--seed", "1", "--budget", budget, "--report-dir", await reportFolder()]);
+    idemproof(["fuzz", "reference", "--seed", "1", "--budget", budget, "--report-dir", await reportFolder()]);
   const first = await fuzz("45s");
   // A busy machine runs too few sequences for a pass. A violation exits with 1, so it gets no second run.
   const needsTime = first.code === 3 && first.stdout.includes("raise --budget");

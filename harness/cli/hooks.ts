@@ -2,18 +2,11 @@
 
 import type { Command } from "commander";
 import { rememberReportFolder } from "../api/reports/last-page.ts";
-import { isDirect } from "../api/target/direct-options.ts";
 import { adviseAtDeadline } from "../api/terminal/interruption.ts";
-import { noticeOwnTarget } from "./output/notice.ts";
 import { unjudgedLines } from "./unjudged-histories.ts";
 
-/** Without a target, these commands test the reference service. */
-const WITH_DEFAULT_TARGET = ["run", "explore", "fuzz", "load", "bench"] as const;
-
 export function beforeCommand(command: Command): void {
-  const name = WITH_DEFAULT_TARGET.find((one) => one === command.name());
-  const { reportDir, resume } = command.opts<{ reportDir?: string; resume?: boolean }>();
-  if (name !== undefined && command.args.length === 0 && !isDirect(command.opts()) && !resume) noticeOwnTarget(name);
+  const { reportDir } = command.opts<{ reportDir?: string }>();
   if (reportDir !== undefined) adviseAtDeadline(() => unjudgedLines(reportDir));
 }
 

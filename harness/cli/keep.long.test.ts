@@ -41,7 +41,7 @@ test("--keep leaves the databases and replicas of a failed run running until Ctr
 });
 
 test("--keep ends everything after a run that passes", async () => {
-  const { code, stderr } = await idemproof(["run", ...CHOSEN, "--report-dir", join(directory, "passed")]);
+  const { code, stderr } = await idemproof(["run", "reference", ...CHOSEN, "--report-dir", join(directory, "passed")]);
   expect(stderr).not.toContain("Still running");
   expect(code).toBe(0);
 });

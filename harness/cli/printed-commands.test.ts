@@ -27,7 +27,7 @@ test("each command that a message or a comment names exists, and has valid and q
     // A sentence may name a command or an option without its values.
     if (!/missing|help/i.test(error?.code ?? "")) expect.soft(error?.message, line).toBeUndefined();
   }
-  // Without a target, such a command tests Idemproof's own example service.
+  // Without a target, such a command tests ./target.yaml, which may be another target.
   expect([...lines].filter((line) => /^(run|load|bench|fuzz|explore) --(?!url)/.test(line))).toEqual([]);
   // A value between two quotes of our own breaks the command if it has a quote too.
   expect(texts.flatMap((text) => text.match(/--[a-z-]+ '\$\{[^}]*\}/g) ?? [])).toEqual([]);
@@ -46,7 +46,6 @@ test.each(["e3d817d5/defects", "2ce031bd/tables-failure", "87ffe7fe/broken-webho
 
 test.each([
   ["init beside a file", ["init", "--yes", "--output", ODD_NAME], ODD_NAME],
-  ["run without a target", ["run", "--dry-run", "--report-dir", ODD_NAME], ODD_NAME],
   ["report without a run", ["report"], "target.yaml"],
 ])("the command that %s advises is valid, and names the user's file", async (_, words, file) => {
   const directory = await temporaryFiles({ "target.yaml": "", [ODD_NAME]: "" });

@@ -19,7 +19,7 @@ const commands = [...pages.join("").matchAll(/^```sh\n([\s\S]*?)^```/gm)].flatMa
 /** The whole zoo takes minutes. `zoo.integration.test.ts` runs a part of it. */
 const ZOO = "npx idemproof zoo --quick";
 /** Measures for a minute, and would disturb other tests. `bench.long.test.ts` runs a short bench. */
-const BENCH = "npx idemproof bench --threshold 'first-use.p50.difference < 15ms'";
+const BENCH = "npx idemproof bench reference --threshold 'first-use.p50.difference < 15ms'";
 /** Ends with a failure, so it has a test of its own. */
 const DEMO = "npm run demo";
 /** Installation comes before the tests, and a test that runs all tests would never end. */

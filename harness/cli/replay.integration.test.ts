@@ -56,7 +56,7 @@ test("a violation of check-then-act shows again, with the plans of the run, and 
 
 test("a replay against a repaired target passes", async () => {
   const repaired = await idemproof([
-    ...["run", "--only", "duplicates-at-once", "--rounds", "3", "--concurrency", "10", "--seed", "7"],
+    ...["run", "reference", "--only", "duplicates-at-once", "--rounds", "3", "--concurrency", "10", "--seed", "7"],
     ...["--report-dir", join(directory, "repaired")],
   ]);
   expect(repaired.code).toBe(0);

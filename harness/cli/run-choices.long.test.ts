@@ -53,7 +53,7 @@ test("a run whose budget is spent before its first scenario is inconclusive, and
 });
 
 test("a dry run counts requests and faults, and starts nothing", async () => {
-  const args = ["run", "--quick", "--seed", "7", "--dry-run", "--json", "--except", "duplicates-at-once"];
+  const args = ["run", "reference", "--quick", "--seed", "7", "--dry-run", "--json", "--except", "duplicates-at-once"];
   const { code, stdout, stderr } = await idemproof(args, { directory });
   const { requests, faults, scenarios } = JSON.parse(stdout) as Record<string, Record<string, number>>;
   expect(requests?.["create-order"]).toBeGreaterThan(100);
@@ -78,7 +78,7 @@ test.each([
   [["--only", "missing-key", "--except", "missing-key"], "--except: found every scenario that --only names"],
   [["--known", "no-such.json"], "no-such.json: the report cannot be read"],
 ])("run %j is a usage error in plain words", async (args, words) => {
-  const { code, stderr } = await idemproof(["run", ...args, "--report-dir", join(directory, "wrong")]);
+  const { code, stderr } = await idemproof(["run", "reference", ...args, "--report-dir", join(directory, "wrong")]);
   expect(stderr).toContain(words);
   expect(code).toBe(2);
 });

@@ -27,6 +27,8 @@ import { forUpdate, updateRoutes } from "./update-routes.ts";
 
 interface Options extends RunChoices, DirectOptions {
   readonly budget?: number;
+  /** `npm start` names `reference` in this way, so that `npm start -- other.yaml` can name another target. */
+  readonly defaultTarget?: string;
   readonly dryRun?: boolean;
   readonly keep?: boolean;
   readonly json?: boolean;
@@ -57,6 +59,7 @@ export function runCommand(): Command {
     )
     .option("--no-minimise", "do not shrink a failure to its fewest steps, and write no script to reproduce it")
     .addOption(new Option("--no-minimize").hideHelp())
+    .addOption(new Option("--default-target <target>").hideHelp())
     .option("--known <file>", "do not fail for the failures in this known.json or report.json (repeatable)", collect)
     .option("--dry-run", "print the planned requests and faults, and send nothing")
     .option("--keep", "after a failure, keep the service and databases running until Ctrl-C")
@@ -74,9 +77,14 @@ export function runCommand(): Command {
     .option("--open", "open the report in the browser")
     .option("--allow-host <host>", "allow requests to this remote host (repeatable)", several);
   return addUrlOptions(command).action(async (given: string | undefined, options: Options) => {
-    const path = given ?? (options.resume && !isDirect(options) ? lastTargetIn(options.reportDir) : undefined);
+    const path = given ?? impliedTarget(options);
     await runAndPrint(await partsAt(path, options), path, options);
   });
+}
+
+function impliedTarget(options: Options): string | undefined {
+  if (isDirect(options)) return undefined;
+  return (options.resume ? lastTargetIn(options.reportDir) : undefined) ?? options.defaultTarget;
 }
 
 export async function runAndPrint(

@@ -19,14 +19,23 @@ async function project() {
   };
 }
 
-test("a bare run beside a target file says what it tests, and gives the right command", async () => {
+test("a bare run tests the target file of its folder", async () => {
   const { directory, type } = await project();
-  await writeFile(join(directory, "target.yaml"), "");
+  const operations = { order: { request: { path: "/orders", body: { amount: 1 } } } };
+  const target = { name: "shop", urls: ["http://127.0.0.1:1"], contract: "strict", operations };
+  await writeFile(join(directory, "target.yaml"), JSON.stringify(target));
   const { code, stdout, stderr } = await type("run", "--dry-run", "--timeout", "10s", "--budget", "300");
-  expect(stderr).toMatch(/^note: this tests Idemproof's own reference .* run target\.yaml --dry-run --timeout 10s/);
-  expect([code, stdout]).toEqual([0, expect.stringMatching(/^reference: /)]);
+  expect([code, stdout], stderr).toEqual([0, expect.stringMatching(/^shop: /)]);
   expect((await type("run", "traget.yaml")).stderr).toMatch(/^idemproof: .*did you mean target\.yaml\?\n$/);
 });
+
+test.each(["run", "bench", "detect", "matrix"])(
+  "a bare %s without a target file exits with 2, and names init and the reference",
+  async (command) => {
+    const { code, stderr } = await (await project()).type(command);
+    expect([code, stderr]).toEqual([2, expect.stringMatching(/found no target\.yaml.* init\n.* run reference\n$/s)]);
+  },
+);
 
 test("a notice stands above the last line", () => {
   expect(withNotice("title\nPASS\n", "note")).toBe("title\nnote\nPASS\n");

@@ -74,7 +74,7 @@ test("an install from Git compiles no test and no tool, and only the types that 
 
 test("a run loads our modules from the bundle, and no second copy of one", async () => {
   const directory = await temporaryFiles();
-  await idemproof(["run", "--dry-run"], { env: { NODE_V8_COVERAGE: directory } });
+  await idemproof(["run", "reference", "--dry-run"], { env: { NODE_V8_COVERAGE: directory } });
   const scripts = readdirSync(directory).flatMap(
     (file) => (JSON.parse(readFileSync(join(directory, file), "utf8")) as { result: { url: string }[] }).result,
   );

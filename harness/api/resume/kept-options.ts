@@ -4,7 +4,6 @@
  */
 
 import { resolve } from "node:path";
-import { Failure } from "../../core/fail.ts";
 import { shellWord } from "../../core/shell-word.ts";
 import { shardText } from "../../model/run/shard.ts";
 import { ownCommand } from "../own-command.ts";
@@ -53,14 +52,9 @@ export function withKeptOptions<Choices extends ResumeChoices>(parts: TargetPart
   return { ...choices, ...kept, ...keptOf(choices) };
 }
 
-/** Returns the path of the last run's target file, as the user typed it. Throws a `usage` failure if it is unknown. */
-export function lastTargetIn(reportDir: string): string {
-  const path = (firstEntryIn(resolve(reportDir)) ?? firstEntryIn(resolve(reportDir, "journeys")))?.target.path;
-  if (path !== undefined) return path;
-  throw new Failure(
-    "usage",
-    `--resume: found no run of journeys in ${reportDir}. Name the target file, or give the --report-dir of that run`,
-  );
+/** Returns the path of the last run's target file, as the user typed it. */
+export function lastTargetIn(reportDir: string): string | undefined {
+  return (firstEntryIn(resolve(reportDir)) ?? firstEntryIn(resolve(reportDir, "journeys")))?.target.path;
 }
 
 export function keptOf(choices: { readonly [Name in keyof typeof KEPT]?: unknown }): object {

@@ -1,24 +1,19 @@
-/**
- * Resolves the target of a command line: a target file, a name, a URL with its options, or by default the built-in
- * reference service.
- */
+/** Resolves the target of a command line: a target file, a name, a URL with its options, or by default ./target.yaml. */
 
-import { join } from "node:path";
 import { Failure } from "../../core/fail.ts";
 import { warn } from "../../core/warning.ts";
 import { withoutEnvironment } from "../../model/target/secrets.ts";
 import type { DescribedTarget } from "../../model/target/target.ts";
 import { readTarget } from "../../target-file/target-file.ts";
-import { packageRoot } from "../package.ts";
 import { type DirectOptions, isDirect, remoteOf } from "./direct-options.ts";
 import { directTarget, withoutCurl } from "./direct-target.ts";
-import { pathOfTarget } from "./named-target.ts";
+import { ownTarget, pathOfTarget } from "./named-target.ts";
 
 export async function chosenTarget(path: string | undefined, options: DirectOptions = {}): Promise<DescribedTarget> {
   checkCombination(path, options);
   const target = isDirect(options)
     ? await directTarget(await withoutCurl(options))
-    : await readTarget(path === undefined ? join(packageRoot, "targets", "reference") : await pathOfTarget(path));
+    : await readTarget(await pathOfTarget(path ?? ownTarget()));
   warnAbout(target);
   return withRemote(target, options);
 }

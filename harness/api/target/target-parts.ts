@@ -9,9 +9,9 @@ import type { DescribedTarget } from "../../model/target/target.ts";
 import type { PartFolder } from "../../report/parts/whole.ts";
 import { parseTarget } from "../../target-file/target-file.ts";
 import { chosenTarget, warnAbout, withRemote } from "./chosen-target.ts";
-import type { DirectOptions } from "./direct-options.ts";
+import { type DirectOptions, isDirect } from "./direct-options.ts";
 import { withoutCurl } from "./direct-target.ts";
-import { pathOfTarget } from "./named-target.ts";
+import { ownTarget, pathOfTarget } from "./named-target.ts";
 import { sourceOf } from "./target-source.ts";
 
 export interface TargetPart {
@@ -27,9 +27,10 @@ export interface TargetPart {
 
 export type TargetParts = readonly [TargetPart, ...TargetPart[]];
 
-/** Loads the target that the command line's `path` and `options` select, and splits it into parts. */
-export async function partsAt(path: string | undefined, options: DirectOptions = {}): Promise<TargetParts> {
-  const target = await chosenTarget(path, options);
+/** Loads the target that the command line's argument and `options` select, and splits it into parts. */
+export async function partsAt(given: string | undefined, options: DirectOptions = {}): Promise<TargetParts> {
+  const target = await chosenTarget(given, options);
+  const path = isDirect(options) ? undefined : (given ?? ownTarget());
   const file = path === undefined ? null : await pathOfTarget(path);
   return [{ target, source: sourceOf(target, path, await withoutCurl(options)) }, ...otherParts(target, file)];
 }

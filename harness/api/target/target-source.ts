@@ -10,6 +10,7 @@ import { connectionWords } from "../../report/failures/curl.ts";
 import { chosenTarget } from "./chosen-target.ts";
 import type { DirectOptions } from "./direct-options.ts";
 import { directTarget } from "./direct-target.ts";
+import { REFERENCE_FILE } from "./targets.ts";
 
 export function sourceOf({ file }: DescribedTarget, path: string | undefined, options: DirectOptions): Source {
   const { rateLimit, effects, maxObjects } = options;
@@ -55,7 +56,7 @@ function withoutQuerySecrets(line: string, secrets: readonly string[]): string {
 export function sourceArguments(source: Source): readonly string[] {
   const flag = (name: string, value: string | number | undefined) => (value === undefined ? [] : [name, String(value)]);
   const rate = flag("--rate-limit", source.rateLimit);
-  if (source.kind === "file") return source.path === null ? [] : [source.path, ...rate];
+  if (source.kind === "file") return [source.path ?? "reference", ...rate];
   const { urls, request, body, success, outcome, contract, withheld } = source;
   return [
     ...(withheld.includes("url") ? ["--url", "…"] : urls.flatMap((url) => ["--url", url])),
@@ -104,7 +105,7 @@ async function fileAgain(
   again: GivenAgain,
 ): Promise<DescribedTarget> {
   const [given] = Object.keys(again).filter((name) => again[name as keyof GivenAgain] !== undefined);
-  if (given === undefined) return chosenTarget(path ?? undefined, rateLimit ? { rateLimit } : {});
+  if (given === undefined) return chosenTarget(path ?? REFERENCE_FILE, rateLimit ? { rateLimit } : {});
   throw new Failure("usage", `found --${given}, expected it only for a run with --url: this run read a target file`);
 }
 

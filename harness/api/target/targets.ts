@@ -47,13 +47,15 @@ interface Violates {
 
 const ROOT = join(packageRoot, "targets");
 
+export const REFERENCE_FILE = join(ROOT, "reference", "target.yaml");
+
 export async function shippedTargets(): Promise<readonly ShippedTarget[]> {
   const claims = await foldersIn("claims");
   const stores = await foldersIn("stores");
   const zoo = await foldersIn("zoo");
   const thirdParty = await foldersIn("third-party");
   return [
-    { id: "reference", kind: "reference", path: join(ROOT, "reference", "target.yaml") },
+    { id: "reference", kind: "reference", path: REFERENCE_FILE },
     ...claims.map((id): ShippedTarget => ({ id, kind: "claims", path: join(ROOT, "claims", id, "target.yaml") })),
     ...stores.map((id): ShippedTarget => ({ id, kind: "stores", path: join(ROOT, "stores", id, "target.yaml") })),
     ...zoo.map((id): ShippedTarget => ({ id, kind: "zoo", path: join(ROOT, "zoo", id, "target.yaml") })),

@@ -38,10 +38,7 @@ import { remoteLoadOf } from "./remote-load.ts";
 const NEED_STORES = ["route", "expired", "volume", "retention"] as const;
 
 export function benchCommand(): Command {
-  const command = new Command("bench").argument(
-    "[targets...]",
-    "the target files to compare (default: Idemproof's own example service)",
-  );
+  const command = new Command("bench").argument("[targets...]", "the target files to compare (default: ./target.yaml)");
   return addBenchOptions(command).action(async (paths: readonly string[], options: BenchArguments) => {
     process.exitCode = await benchOnce(paths, options);
   });

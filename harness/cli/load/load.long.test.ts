@@ -46,9 +46,10 @@ describe.concurrent("a load", { timeout: 240_000 }, () => {
 
   test("passes the reference with faults", { tags: ["toxiproxy"] }, async () => {
     const reports = join(directory, "reference");
-    const args = "load --rate 30 --duration 25 --timeout 1s --faults --seed 1 --lateness 60s --json --report-dir".split(
-      " ",
-    );
+    const args =
+      "load reference --rate 30 --duration 25 --timeout 1s --faults --seed 1 --lateness 60s --json --report-dir".split(
+        " ",
+      );
     const report = JSON.parse((await idemproof([...args, reports])).stdout);
     expect(report).toMatchObject({ result: "pass", reasons: [] });
     expect(report.disruptions.length).toBeGreaterThan(1);

@@ -7,11 +7,10 @@ import { isVerbose } from "../../api/terminal/verbose.ts";
 import { escaped } from "../../core/escaped.ts";
 import type { LoadReport } from "../../load/report/load-report.ts";
 import { loadTerminal } from "../../load/report/load-terminal.ts";
-import { withNotice } from "../output/notice.ts";
 
 export function printLoad(report: LoadReport, directory: string, asJson: boolean): void {
   const pathOf = (file: string): string => escaped(shownPath(join(directory, file)));
   process.stdout.write(
-    asJson ? loadJson(report) : withNotice(loadTerminal(report, hasColor(), pathOf, performance.now(), isVerbose())),
+    asJson ? loadJson(report) : loadTerminal(report, hasColor(), pathOf, performance.now(), isVerbose()),
   );
 }

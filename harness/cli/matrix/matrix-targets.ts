@@ -1,6 +1,7 @@
 /** Reads all target files of a matrix before the first run, so that a mistake in the last file is found at once. */
 import { chosenTarget } from "../../api/target/chosen-target.ts";
 import { checkHosts } from "../../api/target/hosts.ts";
+import { ownTarget } from "../../api/target/named-target.ts";
 import { laterPartsOf } from "../../api/target/target-parts.ts";
 import type { NamedTarget } from "../named-run.ts";
 
@@ -19,7 +20,7 @@ export async function matrixTargets(
     found.push({ name: freeName(target.file.name, [...RESERVED, ...found.map(({ name }) => name)]), path, target });
     for (const part of laterPartsOf(target)) await add(`${path}#${part}`);
   };
-  for (const path of paths) await add(path);
+  for (const path of paths.length > 0 ? paths : [ownTarget()]) await add(path);
   return found;
 }
 

@@ -44,7 +44,7 @@ interface Options extends SizeOptions, EnvironmentChoices {
 const WORST_FIRST = [exitCodes.violated, exitCodes.usage, exitCodes.inconclusive];
 
 export function matrixCommand(): Command {
-  const command = new Command("matrix").argument("<targets...>", "the targets to compare");
+  const command = new Command("matrix").argument("[targets...]", "the targets to compare (default: ./target.yaml)");
   return addEnvironmentOptions(addSizeOptions(command))
     .option("--only <scenario>", "run only these scenarios (repeatable, or comma-separated)", several)
     .option("--except <scenario>", "skip these scenarios (repeatable, or comma-separated)", several)

@@ -4,7 +4,7 @@ import { type Command, InvalidArgumentError } from "commander";
 import { CONCURRENCY, CONCURRENCY_MAX, ROUNDS, ROUNDS_MAX, SEED_MAX } from "../../api/run/run-size.ts";
 
 export const TARGET_HELP =
-  "your target file, such as target.yaml, its folder, or a name from `idemproof list targets` (default: Idemproof's own example service, not yours)";
+  "a target file, its folder, or a name from `idemproof list targets` (default: ./target.yaml)";
 
 /** `quickScenarios` is the phrase that describes the scenarios of `--quick` in the help text. */
 export function addSizeOptions(command: Command, quickScenarios = "only the main cases"): Command {

@@ -3,7 +3,7 @@ import { partsAt } from "../../api/target/target-parts.ts";
 import type { Target } from "../../model/target/target.ts";
 import { costLine } from "./cost-line.ts";
 
-const [{ target }] = await partsAt(undefined);
+const [{ target }] = await partsAt("reference");
 const never = new AbortController().signal;
 
 function withStart(change: Partial<Target["file"]["start"]>): Target {
@@ -13,7 +13,7 @@ function withStart(change: Partial<Target["file"]["start"]>): Target {
 
 test("one line has the latency that a key adds on the reference, with its interval", async () => {
   expect(await costLine(target, {}, never)).toMatch(
-    /^A new key adds (-?[\d.]+ ms|no measurable time) to the median latency \(95 % interval .+ ms.*\)\. Full benchmark: .* bench\n$/,
+    /^A new key adds (-?[\d.]+ ms|no measurable time) to the median latency \(95 % interval .+ ms.*\)\. Full benchmark: .* bench reference\n$/,
   );
 });
 

@@ -2,7 +2,7 @@ import { expect, test } from "vitest";
 import { partsAt } from "../../api/target/target-parts.ts";
 import { endsWithCost } from "./cost-line.ts";
 
-const [{ source }] = await partsAt(undefined);
+const [{ source }] = await partsAt("reference");
 const PASS = { result: "pass" } as const;
 
 test("only a whole, passing run of the reference measures the cost of a key", () => {

@@ -32,7 +32,7 @@ export function endsWithCost(
   run: Pick<WholeRun, "result" | "error">,
   choices: Choices,
 ): boolean {
-  const isReference = source?.kind === "file" && source.path === null;
+  const isReference = source?.kind === "file" && source.path === "reference";
   return isReference && run.result === "pass" && run.error === undefined && !NOT_WITH.some((option) => choices[option]);
 }
 
@@ -45,5 +45,5 @@ export async function costLine(target: Target, backends: Partial<Backends>, inte
       const [reason] = interrupted.aborted ? ["interrupted"] : messageOf(error).split("\n");
       return `The cost of a key was not measured (${reason}).`;
     });
-  return `${escaped(text)} Full benchmark: ${ownCommand("bench")}\n`;
+  return `${escaped(text)} Full benchmark: ${ownCommand("bench")} reference\n`;
 }

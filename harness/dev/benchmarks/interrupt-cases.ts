@@ -71,12 +71,12 @@ export async function casesIn(folder: string, main: string): Promise<readonly Ca
     },
     {
       name: "run, reference",
-      args: ["run", "--quick"],
+      args: ["run", "reference", "--quick"],
       moments: [at("starting PostgreSQL", 300), at("starting the replicas", 4_000), at(SCENARIO, 6_000)],
     },
     { name: "run, minimising", args: ["run", ...BROKEN], moments: [at("minimising", 500)] },
     { name: "run, jobs", args: ["run", jobs, "--quick", "--only", "work-killed"], moments: [at(SCENARIO, 3_000)] },
-    { name: "explore", args: ["explore"], moments: [at(SCENARIO, 2_000)] },
+    { name: "explore", args: ["explore", "reference"], moments: [at(SCENARIO, 2_000)] },
     { name: "fuzz, queue", args: ["fuzz", queue], moments: [at("so far", 4_000)] },
     {
       name: "bench, queue",

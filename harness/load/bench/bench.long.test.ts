@@ -271,7 +271,15 @@ describe("the command", () => {
       "first-use.statements.difference <= 3",
     ];
     const size = ["--rate", "60", "--duration", "2"];
-    ran = await idemproof(["bench", ...size, ...ANY, ...limits, "--report-dir", join(folder, "reference")]);
+    ran = await idemproof([
+      "bench",
+      "reference",
+      ...size,
+      ...ANY,
+      ...limits,
+      "--report-dir",
+      join(folder, "reference"),
+    ]);
   });
 
   test("measures the reference with its exact costs", async () => {
@@ -308,7 +316,7 @@ describe("the command", () => {
 
   test("measures an operation with a setup", { timeout: 240_000 }, async () => {
     const args = ["--operation", "capture", "--rate", "40", "--duration", "1", "--report-dir", join(folder, "setup")];
-    const { stdout, stderr } = await idemproof(["bench", ...args, ...ANY, "--json"]);
+    const { stdout, stderr } = await idemproof(["bench", "reference", ...args, ...ANY, "--json"]);
     const report = benchSchema.parse(JSON.parse(stdout || expect.fail(stderr)));
     expect(report.targets[0]).toMatchObject({ verdict: "pass", booksNote: null, price: { key: { statements: 2 } } });
     // First uses, replays, and conflicts share the 40 requests.
@@ -366,7 +374,7 @@ describe("the command", () => {
     [["--retention", "7"], "Found 7, expected a number and a unit, such as 7d"],
     [["--expired", "-1"], "Expected a whole number from 1"],
   ])("%j is a usage error that names the mistake", async (args, words) => {
-    const { code, stderr } = await idemproof(["bench", ...args, "--report-dir", join(folder, "wrong")]);
+    const { code, stderr } = await idemproof(["bench", "reference", ...args, "--report-dir", join(folder, "wrong")]);
     expect(stderr).toContain(words);
     expect(stderr).not.toMatch(/^\s+at /m);
     expect(code).toBe(2);

@@ -13,7 +13,7 @@ import { loadLimitsSchema, sizingSchema, speedSchema } from "./load.ts";
 const source = z.discriminatedUnion("kind", [
   z.strictObject({
     kind: z.literal("file"),
-    /** The path as the user typed it, relative to the folder of the run. Null for the bundled reference service. */
+    /** The path as the user typed it, relative to the folder of the run. Null in earlier releases for the reference. */
     path: z.string().nullable(),
     rateLimit: z.string().optional(),
   }),

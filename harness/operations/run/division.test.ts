@@ -6,7 +6,7 @@ import { loadScenarios } from "../../api/scenarios.ts";
 import { partsAt } from "../../api/target/target-parts.ts";
 import { divideInterleavings, divideScenarios } from "./division.ts";
 
-const parts = await partsAt(undefined);
+const parts = await partsAt("reference");
 const [{ target }] = parts;
 const scenarios = await loadScenarios();
 

@@ -3,7 +3,7 @@ import { partsAt } from "../../api/target/target-parts.ts";
 import type { Scenario } from "../../model/run/scenario.ts";
 import { environmentNames } from "./environment-names.ts";
 
-const [{ target }] = await partsAt(undefined);
+const [{ target }] = await partsAt("reference");
 const SIZE = { seed: 1, rounds: 1, samples: 1, concurrency: 2 };
 const scenarios = [..."abcdefgh"].map(
   (id): Scenario => ({ id, title: id, requirement: "", exercises: [], faulty: true, plan: () => [] }),

@@ -106,7 +106,7 @@ describe("with a Docker engine", { tags: "docker" }, () => {
     const mark = randomUUID();
     const directory = await mkdtemp(join(logs, "tmp-"));
     const reports = join(logs, mark);
-    const args = ["run", "--database", "container", "--rounds", "200", "--only", "duplicates-at-once"];
+    const args = ["run", "reference", "--database", "container", "--rounds", "200", "--only", "duplicates-at-once"];
     await killedRun([...args, "--report-dir", reports], {
       words: "starting PostgreSQL",
       ms,
@@ -119,7 +119,7 @@ describe("with a Docker engine", { tags: "docker" }, () => {
   });
 
   test("exit code 2 and plain words when the image does not exist", async () => {
-    const args = ["run", "--database", "container", "--report-dir", join(logs, randomUUID())];
+    const args = ["run", "reference", "--database", "container", "--report-dir", join(logs, randomUUID())];
     const { code, stderr } = await idemproof(args, { env: { IDEMPROOF_POSTGRES_IMAGE: "127.0.0.1:1/no-such:image" } });
     expect(stderr).toContain("--database container: found no image 127.0.0.1:1/no-such:image and could not pull it (");
     expect(stderr).toContain("pull it, or name a local image in IDEMPROOF_POSTGRES_IMAGE, or leave --database out");
@@ -128,7 +128,7 @@ describe("with a Docker engine", { tags: "docker" }, () => {
   });
 
   test("exit code 2 and plain words when no engine responds", async () => {
-    const args = ["run", "--database", "container", "--report-dir", join(logs, randomUUID())];
+    const args = ["run", "reference", "--database", "container", "--report-dir", join(logs, randomUUID())];
     const { code, stderr } = await idemproof(args, { env: { DOCKER_HOST: "unix:///no/such/docker.sock" } });
     expect(stderr).toContain(
       "found no Docker engine that responds at unix:///no/such/docker.sock, expected a running one",
@@ -139,7 +139,7 @@ describe("with a Docker engine", { tags: "docker" }, () => {
 });
 
 test("exit code 2 and plain words when testcontainers is not installed", async () => {
-  const args = ["run", "--database", "container", "--report-dir", join(logs, randomUUID())];
+  const args = ["run", "reference", "--database", "container", "--report-dir", join(logs, randomUUID())];
   const { code, stderr } = await idemproof(args, { directory: tmpdir(), env: { NODE_PATH: "" } });
   expect(stderr).toContain(
     "--database container: found no package testcontainers, expected it beside idemproof: run npm install --no-save testcontainers@11.14, or leave --database out",

@@ -82,7 +82,7 @@ test("the rest of the URL is kept", async () => {
 });
 
 test("a run on it passes, its command repeats it, and no output has its password", async () => {
-  const args = ["run", "--database", server, "--quick", "--only", "missing-key", "--report-dir", logs];
+  const args = ["run", "reference", "--database", server, "--quick", "--only", "missing-key", "--report-dir", logs];
   const { code, stdout, stderr } = await idemproof(args);
   expect(stderr).not.toContain("left behind");
   expect(code).toBe(0);
@@ -95,7 +95,17 @@ test("a run on it passes, its command repeats it, and no output has its password
 });
 
 test.each([0, 100, 1000])("an Idemproof process that is killed leaves no database: + %i ms", async (ms) => {
-  const args = ["run", "--database", server, "--quick", "--only", "duplicates-at-once", "--report-dir", logs];
+  const args = [
+    "run",
+    "reference",
+    "--database",
+    server,
+    "--quick",
+    "--only",
+    "duplicates-at-once",
+    "--report-dir",
+    logs,
+  ];
   await killedRun(args, { words: "starting PostgreSQL", ms });
   const end = performance.now() + GONE_WITHIN_MS;
   while ((await databases()).length > 0 && performance.now() < end) await sleep(50);
@@ -138,6 +148,7 @@ test.each<[string, () => Promise<string> | string, RegExp]>([
 ])("exit code 2 and plain words when %s", async (_, place, words) => {
   const { code, stderr } = await idemproof([
     "run",
+    "reference",
     "--database",
     await place(),
     "--report-dir",
@@ -150,7 +161,7 @@ test.each<[string, () => Promise<string> | string, RegExp]>([
 });
 
 test.each(["nonsense", "mysql://127.0.0.1"])("--database %s is a usage error", async (given) => {
-  const { code, stderr } = await idemproof(["run", "--database", given]);
+  const { code, stderr } = await idemproof(["run", "reference", "--database", given]);
   expect(stderr).toContain("Expected embedded, container, or a URL such as postgres://user@127.0.0.1:5432");
   expect(code).toBe(2);
 });

@@ -108,7 +108,16 @@ class InstalledProject {
 
   run(env: Readonly<Record<string, string>> = {}): Promise<Ran> {
     const main = join(this.folder, "dist", "harness", "cli", "main.js");
-    const args = [main, "run", "--only", "missing-key", "--quick", "--report-dir", join(this.folder, "report")];
+    const args = [
+      main,
+      "run",
+      "reference",
+      "--only",
+      "missing-key",
+      "--quick",
+      "--report-dir",
+      join(this.folder, "report"),
+    ];
     return runProcess(process.execPath, args, { directory: "/", env });
   }
 }
