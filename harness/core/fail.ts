@@ -60,6 +60,8 @@ export interface Blocked {
   /** Where the project mentions `subject`, such as `.env:3`. */
   readonly places: readonly string[];
   readonly text: string;
+  /** The variable of `start.env` that moves a blocked file into a folder of the run. */
+  readonly variable?: { readonly name: string; readonly value: string };
 }
 
 /** Builds an error message from a guess about the cause, so that a caller who knows more can replace the guess. */

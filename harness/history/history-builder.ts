@@ -221,6 +221,7 @@ export class HistoryBuilder {
       clockSetMs: this.#end?.clockSetMs ?? 0,
       lostAt: this.#end?.lostAt ?? null,
       ...(this.#end?.failedRestarts && { failedRestarts: this.#end.failedRestarts }),
+      ...(this.#end?.unseen && { unseen: this.#end.unseen }),
       ...(this.#crashes.length > 0 && { crashes: [...this.#crashes] }),
       damage: [...damage, ...orphans],
       hasGaps: hasGaps || this.#orphans > 0,

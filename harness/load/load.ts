@@ -88,7 +88,8 @@ async function measure(mix: OperationMix, options: LoadOptions): Promise<Measure
   const found = await lastFindings(load, judge, lastMarker, progress);
   const gaps = [gap, unacknowledgedGap(ready.followUps)].filter((one) => one !== null);
   const rules = await lastRules(load, gap !== null || stillDown !== null || stop.signal.reason !== DONE);
-  const findings = withRules(gaps.reduce(withoutOpenLosses, found), rules);
+  const unseen = (await ready.stage.running.unseenEffects?.()) ?? [];
+  const findings = withRules(gaps.reduce(withoutOpenLosses, { ...found, gaps: [...found.gaps, ...unseen] }), rules);
   const notes = [...(await followUpNotes(load)), ...(rules?.notes ?? [])];
   const end = endOf(ready, stop.signal.reason, signal);
   progress.step("stopping");

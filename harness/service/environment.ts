@@ -37,10 +37,10 @@ import { startReplicas } from "./replicas/replicas.ts";
 import { skewedClock } from "./replicas/skewed-clock.ts";
 import { besideNamesOf } from "./replicas/worker.ts";
 import { alreadyRunning, type RunningTarget } from "./running-target.ts";
-import { sandboxNotes, withBlocks } from "./sandbox/blocks.ts";
+import { sandboxNotes, unseenEffects, withBlocks } from "./sandbox/blocks.ts";
 import { Sandbox } from "./sandbox/sandbox.ts";
 import { databasesOf, namesOf, type Servers, startServers } from "./servers.ts";
-import { warnOfLiveKeys } from "./start/live-keys.ts";
+import { checkLiveKeys } from "./start/live-keys.ts";
 import { Preparation } from "./start/preparation.ts";
 import { namedPorts, usedNames, withForwardPorts, withUrlParts } from "./start/start-names.ts";
 import { runStep } from "./start/start-step.ts";
@@ -89,7 +89,7 @@ export class Environment implements AsyncDisposable {
       return new Environment(reaper, running, links);
     } catch (error) {
       await reaper[Symbol.asyncDispose]();
-      throw file.start?.compose?.outbound === false ? withIsolationHint(error) : await withBlocks(error, target);
+      throw await withBlocks(file.start?.compose?.outbound === false ? withIsolationHint(error) : error, target);
     }
   }
 
@@ -116,14 +116,14 @@ async function startAll(reaper: Reaper, target: Target, options: OpenOptions): P
   const { file } = target;
   const { preparation = new Preparation() } = options;
   const stack = await preparation.openStack(reaper, target, options);
-  await warnOfLiveKeys(target, stack?.plan.project);
+  await checkLiveKeys(target, stack?.plan.project);
   const ports = file.start === undefined ? {} : await namedPorts(file.start, "sharedPort");
   const served = await withDocuments(withForwardPorts(file, ports), target.directory);
   const starting = startServers(reaper, served, stack, options);
   const install = async (): Promise<void> => {
     // Wait for the servers first, so that their failure is not delayed by a download.
     if (file.start?.install !== undefined) await starting;
-    await preparation.install(reaper, target, options);
+    await preparation.install(target, options);
   };
   const [servers, sandbox] = await settleAll([starting, Sandbox.open(reaper, target, options, install)]);
   // Without a sandbox, the installation has not run yet.
@@ -138,7 +138,10 @@ async function startAll(reaper: Reaper, target: Target, options: OpenOptions): P
     ...(stack && { unknownStores: unknownStoresIn(stack.plan), containerFiles: stack.files() }),
     lockWaits: (signal: AbortSignal) => LockWaits.open(servers.databases, signal),
     environmentEnded: servers.ended,
-    ...(sandbox && { sandboxNotes: () => [...sandbox.notes, ...sandboxNotes(target)] }),
+    ...(sandbox && {
+      sandboxNotes: () => [...sandbox.notes, ...sandboxNotes(target)],
+      unseenEffects: () => unseenEffects(target),
+    }),
   };
   const running =
     file.start === undefined
@@ -239,6 +242,7 @@ async function startTarget(
   await stack?.startAfterReplicas();
   const workers = new Workers(storeProxies, [...beside, ...(stack?.workersAmong(services) ?? [])]);
   await beforeData(replicas.map(({ url }) => url));
+  if (options.sandbox) options.sandbox.isServing = true;
   watch.reach("seed");
   await runStep(reaper, { ...starting, names: replicas[0].names }, "seed", start.seed);
   watch.reach("over");

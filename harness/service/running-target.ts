@@ -104,6 +104,8 @@ export interface RunningTarget {
   readonly pauses?: Disposable;
   /** Returns report notes on what the sandbox has blocked so far in any environment. Absent without a sandbox. */
   readonly sandboxNotes?: () => readonly string[];
+  /** Why the run cannot pass: the sandbox has blocked what may be the effect of a request. */
+  readonly unseenEffects?: () => Promise<readonly string[]>;
   /** Null if Idemproof did not start the target. */
   readonly supervision: Supervision | null;
   /**

@@ -266,6 +266,7 @@ async function recordToTheEnd(
   const lostAt = lostSince();
   const failedRestarts = stages.flatMap(({ name, state }) => (state.hasFailedRestart ? name : []));
   const notes = first.running.sandboxNotes?.() ?? [];
+  const unseen = (await first.running.unseenEffects?.()) ?? [];
   first.journal.record({
     type: "ended",
     at: first.now(),
@@ -274,6 +275,7 @@ async function recordToTheEnd(
     ...(lostAt === null ? {} : { lostAt }),
     ...(failedRestarts.length > 0 && { failedRestarts }),
     ...(notes.length > 0 && { notes }),
+    ...(unseen.length > 0 && { unseen }),
   });
 }
 

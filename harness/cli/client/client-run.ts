@@ -22,7 +22,11 @@ import { printReport, showOnGitHub } from "../output/run-reports.ts";
 import type { ChosenProgram, ProgramOptions } from "./client-options.ts";
 
 /** Returns the exit code. */
-export async function runProgram(whole: ClientRunner, chosen: ChosenProgram, options: ProgramOptions): Promise<number> {
+export async function runProgram(
+  whole: ClientRunner,
+  chosen: ChosenProgram & Pick<ClientRunOptions, "sandbox">,
+  options: ProgramOptions,
+): Promise<number> {
   const run = narrowed(whole, options);
   const known = await knownFiles(options.known);
   const progress = progressOn(process.stderr);

@@ -15,6 +15,7 @@ import { type KeyedRequest, keyedRequest } from "../../service/processor/keyed-r
 import type { Incoming, Reaction } from "../../service/processor/processor-server.ts";
 import type { Counterpart } from "./counterpart.ts";
 import { type Program, startOf, toldBy } from "./program.ts";
+import type { ProgramSandbox } from "./program-sandbox.ts";
 import { requestRecord } from "./request-record.ts";
 import { slowdown } from "./slowdown.ts";
 import { type RoundLimits, Watch } from "./watch.ts";
@@ -28,6 +29,7 @@ export interface ClientStage {
   readonly program: Program;
   readonly reaper: Reaper;
   readonly addresses: Addresses;
+  readonly sandbox: ProgramSandbox | undefined;
   /** The folder of the history. */
   readonly directory: string;
   readonly signal: AbortSignal;
@@ -125,10 +127,11 @@ export class RoundRunner {
 
   /** Runs the program once. Returns null if an injected fault killed it. */
   async #live(names: Readonly<Record<string, string>>): Promise<RoundEnd | null> {
-    const { client, program, reaper, addresses, directory } = this.#stage;
+    const { client, program, reaper, addresses, directory, sandbox } = this.#stage;
     const { scenario, number } = this.#plan;
     const log = join("logs", `${scenario}-${number}${this.#life === 0 ? "" : "-restart"}.log`);
-    const process = await reaper.start(startOf(program, client.file, names, join(directory, log)));
+    const command = startOf(program, client.file, names, join(directory, log));
+    const process = await reaper.start(sandbox?.confine(command, names) ?? command);
     const stopped = await this.#waitFor(process);
     // Kills even after a normal exit, so that no child process sends requests into the next round.
     await process.signal("SIGKILL");

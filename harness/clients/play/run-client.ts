@@ -8,6 +8,7 @@ import { lastLines, Reaper } from "../../service/process/reaper.ts";
 import { listen } from "../../service/processor/addresses.ts";
 import type { Counterpart } from "./counterpart.ts";
 import type { Program } from "./program.ts";
+import { programSandbox } from "./program-sandbox.ts";
 import { type ClientStage, RoundRunner } from "./round.ts";
 import type { ClientScenario, Script } from "./scenarios.ts";
 import type { RoundLimits } from "./watch.ts";
@@ -29,6 +30,8 @@ export interface ClientRunOptions extends Pick<ClientFacts, "name" | "version" |
   readonly client: DescribedClient;
   readonly program: Program;
   readonly port?: number | undefined;
+  /** What else the program may use. Without it, the program runs outside the sandbox. */
+  readonly sandbox?: { readonly allow: readonly string[] } | undefined;
   /** An existing folder with `logs` in it. */
   readonly directory: string;
   readonly signal: AbortSignal;
@@ -41,12 +44,14 @@ export async function runClientScenarios(clientRunner: ClientRunner, options: Cl
   let runner: RoundRunner | null = null;
   await using reaper = new Reaper();
   using addresses = await listen(async (incoming) => runner?.receive(incoming) ?? "close", client.file, reaper, port);
+  const sandbox = options.sandbox && (await programSandbox(reaper, options.program, options.sandbox.allow));
   await using journal = new Journal(join(directory, "history.ndjson"));
   const began = performance.now();
   const stage: ClientStage = {
     ...options,
     reaper,
     addresses,
+    sandbox,
     now: () => Math.round((performance.now() - began) * 1000),
     record: (event) => journal.recordText(JSON.stringify(event)),
   };
@@ -70,7 +75,7 @@ export async function runClientScenarios(clientRunner: ClientRunner, options: Cl
         runner = null;
         rounds.push(round);
         if (options.signal.aborted) return "the run was interrupted";
-        const obstacle = id === UNDISTURBED ? await obstacleIn(round, number, clientRunner, directory) : null;
+        const obstacle = id === UNDISTURBED ? await obstacleIn(round, number, clientRunner, stage) : null;
         if (obstacle !== null) return obstacle;
         if (round.end.how !== "exited") break;
       }
@@ -106,9 +111,10 @@ async function obstacleIn(
   { requests, end }: Round & { readonly end: RoundEnd },
   number: number,
   { advice }: ClientRunner,
-  directory: string,
+  { directory, sandbox }: ClientStage,
 ): Promise<string | null> {
-  const output = `Its last output:\n${await lastLines(join(directory, end.log))}`;
+  const lines = await lastLines(join(directory, end.log));
+  const output = ["Its last output:", lines, sandbox?.blocked() ?? []].flat().join("\n");
   if (end.how !== "exited") {
     return `without any fault, the program ${end.words}. It must make one operation, or a few, and then end. ${output}`;
   }

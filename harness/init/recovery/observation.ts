@@ -195,6 +195,18 @@ function leadOf(failure: Failure, given: Given, service: Service, recorded: read
   const text = outputOf(failure);
   if ("compose" in start) return null;
   if (failure.step === "install" || unseenDatabaseOf(failure)?.isRunning) return guessLead(failure, given, service);
+  const moved = failure.blocks
+    .flatMap(({ variable }) => variable ?? [])
+    .find(({ name }) => !(name in mapIn(start, ["env"])));
+  if (moved !== undefined) {
+    const change = withVariables(
+      given,
+      moved.name,
+      { [moved.name]: moved.value },
+      "keeps the service's files in the run",
+    );
+    return { subject: moved.name, changes: [change] };
+  }
   const port = otherPortOf(failure) ?? (failure.service?.replica === 0 ? takenPortIn(text) : undefined);
   if (port !== undefined) {
     const moves = portMoves(start, port, project.files);

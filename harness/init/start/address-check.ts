@@ -11,7 +11,6 @@ import type { ProjectFiles } from "../../service/source/project-files.ts";
 import { mapIn } from "../../target-file/file-value.ts";
 import type { Dialog } from "../dialog.ts";
 import { databaseOf, type InitOptions } from "../options.ts";
-import { riskyScriptIn } from "../project/stacks/package-scripts.ts";
 import type { Given } from "../proposal/proposal.ts";
 import { allowedIn, startedTarget } from "./sandbox.ts";
 
@@ -35,7 +34,7 @@ const WAYS_ON = [
 export async function checkAddresses(given: Given, setting: Setting): Promise<void> {
   const { options, dialog, files, targetFiles } = setting;
   const start = mapIn(given.place, ["start"]);
-  const gap = gapOf(String(start["install"] ?? ""), setting);
+  const gap = setting.noSandbox === null ? null : "this machine has no sandbox";
   const servers = givenServers(options);
   if (options.skipAddressCheck || (gap === null && servers.length === 0)) return;
   const allowed = allowedIn(start["sandbox"]).flatMap((entry) => allowedBy(entry) ?? []);
@@ -50,15 +49,6 @@ export async function checkAddresses(given: Given, setting: Setting): Promise<vo
   const found = risksInWords(why, exposed);
   if (await dialog.insists(found, "Have you checked that it does not?")) return;
   throw new Failure("usage", [`nothing was started: ${found}`, ...WAYS_ON].join("\n  "), { ways: WAYS_ON });
-}
-
-/**
- * Describes what runs outside the sandbox. Returns null if the sandbox covers all project code that may use a database.
- */
-function gapOf(install: string, { noSandbox, files }: Setting): string | null {
-  if (noSandbox !== null) return "this machine has no sandbox";
-  const script = riskyScriptIn(files, install);
-  return script === undefined ? null : `start.install runs the script ${script} outside the sandbox`;
 }
 
 /** The database servers that the user gave. The sandbox lets the service reach all databases on them. */

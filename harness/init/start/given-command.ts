@@ -11,7 +11,6 @@ import { BROKER, KAFKA_ADDRESS } from "../project/databases/kafka-broker.ts";
 import { MONGO } from "../project/databases/mongo-server.ts";
 import { type Project, projectsIn, startOf } from "../project/project.ts";
 import type { Variable } from "../project/settings/variables.ts";
-import { riskyScriptIn } from "../project/stacks/package-scripts.ts";
 import { buildFor } from "./given-program.ts";
 import type { Service } from "./service.ts";
 
@@ -50,19 +49,16 @@ export function withFoundStart(plain: Service, command: string, options: InitOpt
     Object.fromEntries(
       pairs.flatMap(([name, step]) => (step ? [[name, folder === "" ? step : `cd '${folder}' && { ${step}; }`]] : [])),
     );
-  // A risky install script is left out. It would run outside the sandbox, and the user has not asked for it.
-  const risky = riskyScriptIn(project.files, install ?? "");
-  // Uses only the user's options if the start would wait for a broker that is not installed, or that the service does
-  // not use.
+  // Uses only the user's options if the start would wait for a broker that the service does not use.
   const hasOwnBroker = found.variables.some(
     ({ name, value }) => value === KAFKA_ADDRESS && env.some((line) => line.startsWith(`${name}=`)),
   );
-  if (others.some(([name]) => name === BROKER) && (risky !== undefined || hasOwnBroker)) return plain;
+  if (others.some(([name]) => name === BROKER) && hasOwnBroker) return plain;
   const port = namesIn(ofOptions).includes("port") ? [] : [{ name: "PORT", value: "${port}" }];
   return {
     ...plain,
     steps: {
-      ...inFolder(Object.entries({ install: risky === undefined && install, ...steps })),
+      ...inFolder(Object.entries({ install, ...steps })),
       built,
       command: whole,
       ...(others.length > 0 && { beside: inFolder(others) }),
@@ -73,10 +69,7 @@ export function withFoundStart(plain: Service, command: string, options: InitOpt
     usesStripe: plain.usesStripe || found.usesStripe,
     hidden: [...plain.hidden, ...found.hidden],
     workers: others.map(([name]) => name).filter((name) => !SERVERS.includes(name)),
-    notes:
-      risky === undefined
-        ? [note ?? []].flat()
-        : [`the file has no start.install, because the script ${risky} would run outside the sandbox`],
+    notes: [note ?? []].flat(),
     plain,
   };
 }

@@ -28,7 +28,7 @@ export const READY_MS = 120_000;
 const REASONS = {
   "start/built": "install runs only if a source is newer than this file",
   "start/readyMs": "for a slow start",
-  "start/sandbox": "only install can reach your own servers and change your files",
+  "start/sandbox": "the commands cannot reach your own servers, or change your data",
   "start/env/DATABASE_URL": "the address of a new database in each run",
   "start/files/idemproof_settings.py": "your settings, with a database of the run",
   "start/env/LISTEN_ADDRESS": "instead of the fixed port",

@@ -1,6 +1,6 @@
 // @module-tag linux
 import { once } from "node:events";
-import { readFile, writeFile } from "node:fs/promises";
+import { readFile } from "node:fs/promises";
 import { type AddressInfo, createServer } from "node:net";
 import { join, resolve } from "node:path";
 import { expect, onTestFinished, test, vi } from "vitest";
@@ -85,15 +85,11 @@ test("a block is the only cause that init names, and --allow completes the draft
 });
 
 test("nothing runs outside the sandbox while a server of the project's files is live", async () => {
-  const { init, port, directory } = await shop({ migrate: "echo migration >> steps.log" });
+  const { init, port } = await shop({ migrate: "echo migration >> steps.log" });
   const unprotected = await init(ORDER, WITHOUT_SANDBOX);
   expect(unprotected).toMatchObject({ code: 2, connections: 0, steps: "" });
   expect(unprotected.stderr).toContain(
     `no sandbox, so the project could write to the server at localhost:${port} (.env:1)`,
   );
   expect((await init([...ORDER, "--skip-address-check"], WITHOUT_SANDBOX)).steps).toBe("migration\n");
-
-  const manifest = { scripts: { postinstall: "node migrate.js" }, dependencies: { express: "5" } };
-  await writeFile(join(directory, "package.json"), JSON.stringify(manifest));
-  expect((await init(ORDER)).stderr).toContain("nothing was started: start.install runs the script postinstall");
 });

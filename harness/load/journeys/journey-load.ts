@@ -117,6 +117,7 @@ async function measure(
     ...(clients.ranOut ? [ranOutText(clients.ranOut)] : []),
     ...(gap === null ? [] : [gap]),
     ...findings.gaps,
+    ...((await stage.running.unseenEffects?.()) ?? []),
     ...faultGaps(load, end),
     // Stopped users are expected in a search, which overloads the service on purpose.
     ...(plan.shape.mode !== "search" && clients.books.stopped > operations / 2 && operations > 0

@@ -15,7 +15,7 @@ export function incompleteReasons(history: RunHistory, scenarios: readonly { rea
     const isOutOfTime = history.scenarios.some(({ scenario }) => scenario.skipKind === "no-time");
     reasons.push(isOutOfTime ? "the time of --budget was over before a test had ended" : "every scenario was skipped");
   }
-  reasons.push(...unexploredReasons(history));
+  reasons.push(...(history.unseen ?? []), ...unexploredReasons(history));
   const bailed = history.scenarios.filter(({ scenario }) => scenario.skipKind === "bail").length;
   if (bailed > 0) reasons.push(`a scenario failed, and then --bail left out ${counted(bailed, "scenario")}`);
   return reasons;

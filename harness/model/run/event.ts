@@ -494,4 +494,6 @@ export type Event =
       readonly failedRestarts?: readonly StageName[];
       /** What the sandbox blocked during the run. Left out if it blocked nothing. */
       readonly notes?: readonly string[];
+      /** Why the run cannot pass: the sandbox has blocked what may be the effect of a request. */
+      readonly unseen?: readonly string[];
     };

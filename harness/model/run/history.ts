@@ -274,6 +274,8 @@ export interface RunHistory {
   readonly crashes?: readonly ServiceCrash[];
   /** The environments in which a replica failed to restart after a fault. Absent if there are none. */
   readonly failedRestarts?: readonly StageName[];
+  /** Why the run cannot pass: the sandbox has blocked what may be the effect of a request. */
+  readonly unseen?: readonly string[];
   /** Describes the unreadable parts of the history, which may have held evidence. */
   readonly damage: readonly string[];
   /** Events are missing in the middle of the history. They might have explained a violation. */

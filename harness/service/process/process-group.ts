@@ -37,6 +37,11 @@ export function childrenByParent(): ReadonlyMap<number, readonly number[]> {
   return grouped(idsIn("/proc").map(Number), (pid) => Number(statOf(String(pid))[1]));
 }
 
+/** The process group of a process or a thread. */
+export function groupOf(id: number): number {
+  return Number(statOf(String(id))[2]);
+}
+
 /** The members of a process group, and all their descendants. */
 export function treeOf(group: number): readonly number[] {
   return withDescendants(membersOf(group).map(Number));

@@ -1,7 +1,6 @@
 /** The messages between Idemproof and the reaper, the helper process that starts and stops all other processes. */
 import type { StepSource } from "../../model/run/trace.ts";
 import type { TokenNews } from "../../model/target/tokens.ts";
-import type { FoundDatabases } from "../sandbox/new-databases.ts";
 import type { Block, Policy } from "../sandbox/policy.ts";
 import type { CleanupCommand } from "./cleanup-command.ts";
 
@@ -54,7 +53,6 @@ export type FromReaper =
   | { readonly to: number; readonly ok: false; readonly error: string }
   /** Something that a cleanup could not remove. */
   | { readonly left: string }
-  | { readonly blocked: Block }
-  | { readonly databases: FoundDatabases }
+  | { readonly blocked: Block; readonly isOfService: boolean }
   /** Reports that a process has exited. `exited` is the `id` of the message that started it. */
   | { readonly exited: number; readonly code: number | null; readonly signal: NodeJS.Signals | null };

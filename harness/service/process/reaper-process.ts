@@ -138,7 +138,7 @@ async function start(id: number, command: StartCommand): Promise<void> {
 /** Loads the sandbox lazily, because it needs native code that runs without a sandbox do not need. */
 function confined(): Promise<Confinement> {
   confinement ??= import("../sandbox/confinement.ts").then(async ({ Confinement }) => {
-    opened = await Confinement.open((blocked) => reply({ blocked }));
+    opened = await Confinement.open((blocked, isOfService) => reply({ blocked, isOfService }));
     process.on("SIGCHLD", reapOrphans);
     return opened;
   });
@@ -167,7 +167,7 @@ async function end(): Promise<void> {
   await Promise.race([Promise.all([...kept.values()].map(({ log }) => log.close())), sleep(LAST_LINES_MS)]);
   for (const left of await Promise.all(cleanups.map(cleanUp))) if (left !== null) reply({ left });
   for (const directory of directories) await remove(directory);
-  if (opened) reply({ databases: opened.newDatabases() });
+  opened?.saveLeftFiles();
   if (process.connected) process.disconnect();
   setTimeout(() => process.kill(process.pid, "SIGKILL"), THREAD_MS);
   await opened?.close();

@@ -12,8 +12,7 @@ import { Failure } from "../../core/fail.ts";
 import { orElse } from "../../core/or-else.ts";
 import { warn } from "../../core/warning.ts";
 import { listenForTokens } from "../../model/target/tokens.ts";
-import { moveAtEnd } from "../sandbox/new-databases.ts";
-import type { Block } from "../sandbox/policy.ts";
+import type { OnBlock } from "../sandbox/policy.ts";
 import { type CleanupCommand, cleanUp } from "./cleanup-command.ts";
 import { endLeftovers } from "./leftover-processes.ts";
 import type { Exit, FromReaper, Owner, StartCommand, ToReaper } from "./reaper-messages.ts";
@@ -40,7 +39,7 @@ type Reply = Extract<FromReaper, { ok: true }>;
 
 export class Reaper implements AsyncDisposable {
   /** Called once for each address or file that the sandbox has blocked. */
-  onBlock: (block: Block) => void = () => undefined;
+  onBlock: OnBlock = () => undefined;
   /** If set, returns extra environment variables for each process that is started. */
   addedVariables: ((command: StartCommand) => StartCommand["env"]) | undefined;
   readonly #process: ChildProcess;
@@ -157,11 +156,7 @@ export class Reaper implements AsyncDisposable {
       return;
     }
     if ("blocked" in message) {
-      this.onBlock(message.blocked);
-      return;
-    }
-    if ("databases" in message) {
-      moveAtEnd(message.databases);
+      this.onBlock(message.blocked, message.isOfService);
       return;
     }
     if ("left" in message) {

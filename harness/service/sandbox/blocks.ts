@@ -1,59 +1,61 @@
 /**
- * Collects and explains the accesses that the sandbox has blocked. They are kept per target, because all environments
- * of a run hit the same blocks.
+ * Collects the accesses that the sandbox has blocked. They are kept per target, because all environments of a run hit
+ * the same blocks.
  */
 
-import { relative, resolve } from "node:path";
-import { type Blocked, Failure } from "../../core/fail.ts";
+import { Failure } from "../../core/fail.ts";
 import { warn } from "../../core/warning.ts";
 import type { Target } from "../../model/target/target.ts";
+import { allowedBy } from "../../model/target/target-sandbox.ts";
 import { fixLine } from "../start/likely-fix.ts";
-import { withoutLinks } from "./paths.ts";
-import { addressText, type Block, isLoopback } from "./policy.ts";
-import { type Holder, holderOf } from "./project-search.ts";
+import { type Explained, explained, mailAdviceFor } from "./block-texts.ts";
+import { serviceDirectory } from "./copy-extent.ts";
+import { isWithin, pathFrom } from "./paths.ts";
+import { type Block, isAbsent, isLoopback, subjectOf } from "./policy.ts";
+
+/** What ran when the sandbox first blocked an access. `request` is the service, after it had become ready. */
+export type Moment = "build" | "request" | "other";
 
 interface Noted {
   readonly block: Block;
+  readonly moment: Moment;
   /** Explains the block. The first call searches the project's files. */
-  readonly explain: () => Promise<Blocked>;
+  readonly explain: () => Promise<Explained>;
 }
 
 /** Limit for the blocks shown, so that they do not hide the rest of the output. */
 const SHOWN_MAX = 5;
 /** The short advice in a warning. An error message has the details. */
 const WAYS_ON = "Let the service take it from a variable in start.env, or add it to start.sandbox.allow.";
-const HTTPS_PORT = 443;
-const NAME_BY_PORT: Readonly<Record<number, string>> = { 3306: '"${mysql}"', 5672: '"${amqp}"', 6379: '"${redis}"' };
-const ANY_NAME = '"${postgres}" or "${dependency.NAME}"';
-const MAIL_PORTS = [25, 465, 587, 1025];
-const MAIL_ADVICE =
-  "To test its mails, add dependencies: { smtp: { preset: smtp } }, and give it ${dependency.smtp.host} and ${dependency.smtp.port}.";
 const LIST = new Intl.ListFormat("en");
 
 /** The blocked accesses, keyed by target and then by the blocked address or path. */
 const noted = new Map<string, Map<string, Noted>>();
 
 /** Records a blocked access and warns immediately, because the service may keep retrying until its start times out. */
-export function noteBlock(target: Target, block: Block): void {
+export function noteBlock(target: Target, block: Block, moment: Moment = "other"): void {
   const known = noted.get(idOf(target)) ?? new Map<string, Noted>();
   noted.set(idOf(target), known);
   // Identify a loopback block by its port only, because `localhost` has two addresses.
   const subject = block.kind === "address" && isLoopback(block.host) ? String(block.port) : subjectOf(block);
-  const earlier = known.get(subject);
+  const key = moment === "build" ? `build ${subject}` : subject;
+  const earlier = known.get(key);
   if (earlier !== undefined && (isAbsent(block) || !isAbsent(earlier.block))) return;
-  let explained: Promise<Blocked> | undefined;
-  const explain = () => (explained ??= explanationOf(block, target));
-  known.set(subject, { block, explain });
-  if (!isAbsent(block) && realBlocksOf(target).length <= SHOWN_MAX)
-    void explain().then(({ text }) => warn([text.split("\n")[0], WAYS_ON, ...mailAdviceFor(block)].join(" ")));
+  let explanation: Promise<Explained> | undefined;
+  const explain = () => (explanation ??= explained(block, serviceDirectory(target), moment === "build"));
+  known.set(key, { block, moment, explain });
+  if (isAbsent(block) || realBlocksOf(target).length > SHOWN_MAX) return;
+  const advice = moment === "build" ? "It came from start.install." : WAYS_ON;
+  void explain().then(({ text }) => warn([text.split("\n")[0], advice, ...mailAdviceFor(block)].join(" ")));
 }
 
 /** Adds the sandbox's blocks to a failure of the service. They replace the fix that was guessed from the log. */
 export async function withBlocks(error: unknown, target: Target): Promise<unknown> {
-  if (!(error instanceof Failure) || error.service === undefined) return error;
-  const real = realBlocksOf(target);
-  const shown = real.length > 0 ? real : [...(noted.get(idOf(target))?.values() ?? [])];
-  const blocks = await Promise.all(shown.slice(0, SHOWN_MAX).map(({ explain }) => explain()));
+  if (!(error instanceof Failure) || (error.service === undefined && error.step !== "install")) return error;
+  const isOfBuild = error.step === "install";
+  const all = blocksOf(target).filter(({ moment }) => (moment === "build") === isOfBuild);
+  const real = all.filter(({ block }) => !isAbsent(block));
+  const blocks = await Promise.all((real.length > 0 ? real : all).slice(0, SHOWN_MAX).map(({ explain }) => explain()));
   const added = blocks.map(({ text }) => text).filter((text) => !error.message.includes(text));
   if (added.length === 0) return error;
   const fix = real.length > 0 ? undefined : error.fix;
@@ -67,84 +69,50 @@ export async function withBlocks(error: unknown, target: Target): Promise<unknow
  * or writes.
  */
 export function sandboxNotes(target: Target): readonly string[] {
-  const subjects = realBlocksOf(target).map(({ block }) => subjectOf(block));
-  if (subjects.length === 0) return [];
-  const shown = LIST.format(subjects.slice(0, SHOWN_MAX));
+  const subjects = new Set(realBlocksOf(target).map(({ block }) => subjectOf(block)));
+  if (subjects.size === 0) return [];
+  const shown = LIST.format([...subjects].slice(0, SHOWN_MAX));
   return [`the sandbox blocked ${shown}, so the run did not test what the service does there (start.sandbox.allow)`];
 }
 
+/**
+ * Why a run cannot pass: the service tried a call or a write for a request, and nothing counted it. It may have been a
+ * charge.
+ */
+export async function unseenEffects(target: Target): Promise<readonly string[]> {
+  const late = realBlocksOf(target).filter(({ moment }) => moment === "request");
+  const all = await Promise.all(late.map(async ({ block, explain }) => ({ block, entry: (await explain()).entry })));
+  const entries = [...new Set(all.flatMap((one) => (isIgnored(one.block, one.entry, target) ? [] : one.entry)))];
+  if (entries.length === 0) return [];
+  const shown = entries.slice(0, SHOWN_MAX);
+  return [
+    `the service tried to use ${LIST.format(shown)} after its start, and the sandbox blocked that, so its effects there were not counted. Give it a mock, a database, or a folder of the run in start.env. If nothing there matters, write start: sandbox: { ignore: ${JSON.stringify(shown)} }`,
+  ];
+}
+
+function isIgnored(block: Block, entry: string, target: Target): boolean {
+  const sandbox = target.file.start?.sandbox;
+  const ignored = typeof sandbox === "object" ? (sandbox.ignore ?? []) : [];
+  return ignored.some((text) => {
+    const one = allowedBy(text);
+    if (text === entry) return true;
+    if (one?.kind === "path")
+      return "path" in block && isWithin(block.path, [pathFrom(serviceDirectory(target), one.path)]);
+    if (block.kind !== "address" || one?.port !== block.port) return false;
+    const isSameHost = one.host === block.host || `${one.host}:${one.port}` === entry;
+    return one.host === "*" || isSameHost || (isLoopback(one.host) && isLoopback(block.host));
+  });
+}
+
+function blocksOf(target: Target): readonly Noted[] {
+  return [...(noted.get(idOf(target))?.values() ?? [])];
+}
+
 function realBlocksOf(target: Target): readonly Noted[] {
-  return [...(noted.get(idOf(target))?.values() ?? [])].filter(({ block }) => !isAbsent(block));
+  return blocksOf(target).filter(({ block }) => !isAbsent(block));
 }
 
 /** Blocks are kept per start settings, because a target with other settings may not be blocked again. */
 function idOf({ directory, file: { start } }: Target): string {
   return JSON.stringify([directory, start?.command, start?.env, start?.sandbox]);
-}
-
-function isAbsent(block: Block): boolean {
-  return "isAbsent" in block && block.isAbsent;
-}
-
-function subjectOf(block: Block): string {
-  if (block.kind === "unreadable") return block.program;
-  return block.kind === "address" ? addressText(block) : block.path;
-}
-
-async function explanationOf(block: Block, { directory: base, file }: Target): Promise<Blocked> {
-  if (block.kind === "unreadable") {
-    const text = `the sandbox blocked all connections and writes of ${block.program}, because the system hides its calls. Run it as the same user, or set start.sandbox: false`;
-    return { kind: block.kind, subject: block.program, places: [], text };
-  }
-  const directory = withoutLinks(resolve(base, file.start?.directory ?? "."));
-  const holder = await holderOf(block, directory);
-  const text = blockText(block, holder, directory);
-  return { kind: block.kind, subject: subjectOf(block), places: holder.places, text };
-}
-
-function blockText(block: Exclude<Block, { kind: "unreadable" }>, { places, host }: Holder, directory: string): string {
-  if (block.kind === "original") return originalText(block.path, places, directory);
-  const entry =
-    block.kind === "address"
-      ? addressText({ host: host ?? block.host, port: block.port })
-      : nearPath(block.path, directory);
-  const found =
-    block.kind === "file"
-      ? `the sandbox blocked a change of ${entry}, a database file from before this run`
-      : isAbsent(block)
-        ? `the service or its test tried to connect to ${entry}, which is no server of this run`
-        : `the sandbox blocked a connection to ${entry}, which is no server of this run`;
-  const thing = block.kind === "file" ? "path" : "address";
-  const usual = block.kind === "address" ? NAME_BY_PORT[block.port] : undefined;
-  const example = block.kind === "file" ? '"${scratch}/test.db"' : (usual ?? ANY_NAME);
-  return [
-    `${found}. ${places.length === 0 ? `No file of the project seems to hold that ${thing}` : `That ${thing} is in ${LIST.format(places)}`}.`,
-    `  Either change the project to take the ${thing} from a variable, and set that in start.env to a name such as ${example}.`,
-    `  Or, if a test may change the data there, allow it in start: sandbox: { allow: [${JSON.stringify(entry)}] }`,
-    ...(block.kind === "address" && block.port === HTTPS_PORT
-      ? ["  If it downloads packages, do that in start.install."]
-      : []),
-    ...mailAdviceFor(block).map((line) => `  ${line}`),
-  ].join("\n");
-}
-
-function mailAdviceFor(block: Block): readonly string[] {
-  return block.kind === "address" && MAIL_PORTS.includes(block.port) ? [MAIL_ADVICE] : [];
-}
-
-function originalText(path: string, places: readonly string[], directory: string): string {
-  const [ofPackage] = /^.*\/(node_modules\/(@[^/]+\/)?|site-packages\/)[^/]+/.exec(path) ?? [];
-  const entry = JSON.stringify(nearPath(ofPackage ?? path, directory));
-  const repair = ofPackage
-    ? `move that step to start.install, or copy the package too, in start: sandbox: { copy: [${entry}] }`
-    : "use a relative path, or one in ${scratch}. If a link or `..` leads there, name its folder in start.sandbox.copy.";
-  return [
-    `the sandbox blocked a change of ${path}, which is outside the run's copy of the project.${places.length === 0 ? "" : ` That path is in ${LIST.format(places)}.`}`,
-    `  Either ${repair}`,
-    `  Or, if a test may change the data there, allow it in start: sandbox: { allow: [${entry}] }`,
-  ].join("\n");
-}
-
-function nearPath(path: string, directory: string): string {
-  return path.startsWith(`${directory}/`) ? `./${relative(directory, path)}` : path;
 }

@@ -10,9 +10,8 @@ import type { Launched } from "../process/launch.ts";
 import type { Exit, StartCommand } from "../process/reaper-messages.ts";
 import type { FromThread, ToThread } from "./confined-thread.ts";
 import { Guard } from "./guard.ts";
-import type { FoundDatabases } from "./new-databases.ts";
 import { adoptOrphans, reapOrphans } from "./orphans.ts";
-import type { Block } from "./policy.ts";
+import type { OnBlock } from "./policy.ts";
 import { supervise } from "./seccomp.ts";
 
 export class Confinement {
@@ -29,7 +28,7 @@ export class Confinement {
   }
 
   /** Starts the sandbox. Throws if this system does not support the seccomp filter. */
-  static async open(onBlock: (block: Block) => void): Promise<Confinement> {
+  static async open(onBlock: OnBlock): Promise<Confinement> {
     const thread = new Worker(new URL("./confined-thread.js", import.meta.url));
     const [listener] = await once(thread, "message");
     const guard = new Guard(onBlock);
@@ -46,8 +45,9 @@ export class Confinement {
     await this.#thread.terminate();
   }
 
-  newDatabases(): FoundDatabases {
-    return this.#guard.newDatabases.list();
+  /** Call it when all processes have ended. */
+  saveLeftFiles(): void {
+    this.#guard.files.left.save();
   }
 
   launch(command: StartCommand): Promise<Launched> {
@@ -57,6 +57,7 @@ export class Confinement {
     const { promise: exited, resolve: onExit } = deferred<Exit>();
     return new Promise((resolve, reject) => {
       this.#receivers.set(id, (message) => {
+        if ("pid" in message && command.sender !== undefined) this.#guard.serviceGroups.add(message.pid);
         if ("pid" in message) resolve({ pid: message.pid, outputs, exited });
         else if ("error" in message) reject(new Error(message.error));
         else if ("exit" in message) onExit(message.exit);

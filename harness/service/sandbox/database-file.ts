@@ -13,9 +13,13 @@ export function mainFileOf(path: string): string {
   return path.replace(/(-wal|-shm|-journal|(?<=\.duckdb)\.wal)$/, "");
 }
 
+export function hasDatabaseName(path: string): boolean {
+  return NAME.test(path);
+}
+
 /** Whether a file is an embedded database. `path` must be a regular file. */
 export function isDatabaseFile(path: string): boolean {
-  return NAME.test(path) || HEADER.test(headerOf(path));
+  return hasDatabaseName(path) || HEADER.test(headerOf(path));
 }
 
 /** The first bytes of a file, or an empty string if it cannot be read. */

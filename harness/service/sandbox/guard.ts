@@ -5,19 +5,18 @@
 
 import { getServers } from "node:dns";
 import { lookup } from "node:dns/promises";
-import { existsSync, lstatSync, readFileSync } from "node:fs";
+import { existsSync, readFileSync } from "node:fs";
 import { isIP } from "node:net";
 import { constants } from "node:os";
-import { basename, dirname, join } from "node:path";
+import { setTimeout as sleep } from "node:timers/promises";
 import { orElse } from "../../core/or-else.ts";
-import { pathsOf, peerOf } from "./call-arguments.ts";
-import { isDatabaseFile, mainFileOf } from "./database-file.ts";
+import { groupOf } from "../process/process-group.ts";
+import { peerOf } from "./call-arguments.ts";
+import { FileGuard } from "./file-guard.ts";
 import { isThisMachine, socketsOfRun, tcpListeners, unixListeners } from "./listeners.ts";
-import { NewDatabases } from "./new-databases.ts";
 import { isWithin, withoutLinks } from "./paths.ts";
-import type { Block, Endpoint, Policy, UserFiles } from "./policy.ts";
+import { type Block, DOWNLOAD_PORTS, type Endpoint, type OnBlock, type Policy } from "./policy.ts";
 import { type Notification, protocolOf } from "./seccomp.ts";
-import { isInProject, isKeptOutside } from "./user-files.ts";
 
 const { EACCES, ECONNREFUSED, EFAULT, ENOENT } = constants.errno;
 /**
@@ -31,32 +30,35 @@ const BLOCKS_MAX = 100;
  */
 const FOREIGN_MS = 500;
 const DNS_PORT = 53;
+/** A host whose lookup takes longer counts as unknown, so that it does not delay each download. */
+const LOOKUP_MS = 3_000;
 
 export class Guard {
-  readonly newDatabases = new NewDatabases();
+  readonly files = new FileGuard();
   /** The allowed hosts for each port. Host names are resolved at the first connection. */
   readonly #hosts = new Map<number, Set<string>>([[DNS_PORT, new Set(getServers())]]);
-  readonly #paths = new Set<string>();
-  readonly #protectedFiles = new Set<string>();
+  readonly #sockets = new Set<string>();
   /** The inodes of listeners that belong to other programs. */
   readonly #foreign = new Set<string>();
   readonly #reported = new Set<string>();
-  readonly #onBlock: (block: Block) => void;
-  #since = Infinity;
-  #userFiles: UserFiles | undefined;
+  readonly #onBlock: OnBlock;
+  /** The process groups of the replicas and workers. */
+  readonly serviceGroups = new Set<number>();
   #isOnline = false;
+  #downloads: Policy["downloads"];
+  /** The addresses of the hosts from which a build may not download. */
+  #excepted: Promise<readonly string[]> | undefined;
 
-  constructor(onBlock: (block: Block) => void) {
+  constructor(onBlock: OnBlock) {
     this.#onBlock = onBlock;
   }
 
   add(policy: Policy): void {
     for (const address of policy.addresses) this.#allow(address);
-    for (const path of policy.paths) this.#paths.add(path);
-    for (const path of policy.protectedFiles) this.#protectedFiles.add(path);
-    this.#since = policy.since;
+    for (const path of policy.paths) this.#sockets.add(path);
     this.#isOnline = policy.isOnline ?? false;
-    this.#userFiles ??= policy.userFiles;
+    this.#downloads = policy.downloads;
+    this.files.add(policy);
   }
 
   /**
@@ -67,12 +69,12 @@ export class Guard {
       if (stopped.call.does !== "connect") return this.#decideChange(stopped);
       const peer = peerOf(stopped);
       if (peer === null || this.#isOnline) return 0;
-      return typeof peer === "string" ? this.#decideSocket(peer) : await this.#decideAddress(peer, stopped);
+      return typeof peer === "string" ? this.#decideSocket(peer, stopped) : await this.#decideAddress(peer, stopped);
     } catch (error) {
       const { code } = error as NodeJS.ErrnoException;
       // Any other error means that the pointer was invalid or that the process has exited.
       if (code !== "EACCES" && code !== "EPERM") return EFAULT;
-      return this.#refuse({ kind: "unreadable", program: programOf(stopped.thread) }, EACCES);
+      return this.#refuse({ kind: "unreadable", program: programOf(stopped.thread) }, EACCES, stopped.thread);
     }
   }
 
@@ -82,64 +84,42 @@ export class Guard {
     // Allow UDP, because a name lookup connects UDP sockets, including to the hosts that it finds.
     if (/^(UDP|PING|RAW)/.test(protocolOf(thread, Number(args[0])))) return 0;
     const isLocal = isThisMachine(peer.host);
+    if (!isLocal && (await this.#isDownload(peer))) return this.#allow(peer);
     const listeners = isLocal ? tcpListeners(peer) : [];
     if (this.#areOwn(listeners) || (await addressesOf(allowed)).includes(peer.host)) return this.#allow(peer);
     const isAbsent = isLocal && listeners.length === 0;
     // Refuse without a report: a client tries both addresses of `localhost`, and the run's server listens on only one.
     if (isAbsent && allowed.size > 0) return ECONNREFUSED;
-    return this.#refuse({ kind: "address", ...peer, isAbsent }, isAbsent ? ECONNREFUSED : EACCES);
+    return this.#refuse({ kind: "address", ...peer, isAbsent }, isAbsent ? ECONNREFUSED : EACCES, thread);
   }
 
-  #decideSocket(given: string): number {
+  #decideSocket(given: string, { thread }: Notification): number {
     const isAbstract = given.startsWith("@");
     const path = isAbstract ? given : withoutLinks(given);
-    if (isWithin(path, this.#paths)) return 0;
+    if (isWithin(path, this.#sockets)) return 0;
     const listeners = unixListeners(path);
     if (this.#areOwn(listeners)) {
-      this.#paths.add(path);
+      this.#sockets.add(path);
       return 0;
     }
     const isAbsent = isAbstract ? listeners.length === 0 : !existsSync(path);
-    return this.#refuse({ kind: "socket", path, isAbsent }, isAbsent ? (isAbstract ? ECONNREFUSED : ENOENT) : EACCES);
+    const ofAbsent = isAbstract ? ECONNREFUSED : ENOENT;
+    return this.#refuse({ kind: "socket", path, isAbsent }, isAbsent ? ofAbsent : EACCES, thread);
   }
 
   #decideChange(stopped: Notification): number {
-    // Follow a final symbolic link only for writes. Removing or renaming a link does not change the file that it points
-    // to.
-    const resolved = (path: string): string =>
-      stopped.call.does === "write" ? withoutLinks(path) : join(withoutLinks(dirname(path)), basename(path));
-    const paths = pathsOf(stopped).map(resolved);
-    const database = paths.map(mainFileOf).find((one) => this.#isProtected(one));
-    if (database !== undefined) return this.#refuse({ kind: "file", path: database }, EACCES);
-    const path = paths.find((one) => this.#changesUserFile(one, stopped));
-    if (path === undefined) {
-      // Do not track an installation's databases (`isOnline`), because they may cache downloads for later runs.
-      for (const one of this.#isOnline ? [] : paths)
-        if (!isWithin(one, this.#paths)) this.newDatabases.note(one, stopped, this.#since);
-      return 0;
-    }
+    const block = this.files.blockOf(stopped);
+    if (block === undefined) return 0;
     // Do not report `__pycache__`, because Python works without its compiled files.
-    return path.includes("/__pycache__") ? EACCES : this.#refuse({ kind: "original", path }, EACCES);
+    return block.path.includes("/__pycache__") ? EACCES : this.#refuse(block, EACCES, stopped.thread);
   }
 
-  #changesUserFile(path: string, { call }: Notification): boolean {
-    const files = this.#userFiles;
-    if (files === undefined || isWithin(path, this.#paths)) return false;
-    const found = orElse(() => lstatSync(path, { throwIfNoEntry: false }), undefined);
-    // Allow a call that will fail anyway, so that `mkdir -p` and `rm -f` get the error that they expect.
-    if (call.does === (found === undefined ? "unlink" : "create")) return false;
-    if (this.#paths.has(mainFileOf(path))) return false;
-    return (
-      isInProject(path, files) || (found !== undefined && found.birthtimeMs < this.#since && isKeptOutside(path, files))
-    );
-  }
-
-  #isProtected(path: string): boolean {
-    if (this.#protectedFiles.has(path)) return true;
-    if (isWithin(path, this.#paths)) return false;
-    // If the path is not accessible, the service's system call will fail anyway.
-    const found = orElse(() => lstatSync(path, { throwIfNoEntry: false }), undefined);
-    return found?.isFile() === true && found.birthtimeMs < this.#since && isDatabaseFile(path);
+  async #isDownload({ host, port }: Endpoint): Promise<boolean> {
+    if (this.#downloads === undefined || !DOWNLOAD_PORTS.includes(port)) return false;
+    const soon = (name: string) => Promise.race([addressesOf(new Set([name])), sleep(LOOKUP_MS, [], { ref: false })]);
+    const { except } = this.#downloads;
+    this.#excepted ??= Promise.all(except.map(soon)).then((found) => [...except, ...found.flat()]);
+    return !(await this.#excepted).includes(host);
   }
 
   #areOwn(listeners: readonly string[]): boolean {
@@ -158,11 +138,12 @@ export class Guard {
     return 0;
   }
 
-  #refuse(block: Block, error: number): number {
-    const text = JSON.stringify(block);
+  #refuse(block: Block, error: number, thread: number): number {
+    const isOfService = this.serviceGroups.has(groupOf(thread));
+    const text = JSON.stringify([block, isOfService]);
     if (!this.#reported.has(text) && this.#reported.size < BLOCKS_MAX) {
       this.#reported.add(text);
-      this.#onBlock(block);
+      this.#onBlock(block, isOfService);
     }
     return error;
   }

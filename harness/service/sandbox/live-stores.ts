@@ -7,12 +7,13 @@ import { existsSync, readdirSync, readFileSync, statSync } from "node:fs";
 import { homedir } from "node:os";
 import { basename, dirname, relative, resolve } from "node:path";
 import { orElse } from "../../core/or-else.ts";
-import { projectText } from "../machine/files.ts";
+import { entriesOf, projectText } from "../machine/files.ts";
 import { accepts } from "../network/port.ts";
 import { isDatabaseFile } from "./database-file.ts";
 import { foldersAround, isWithin, withoutLinks } from "./paths.ts";
 import { isLoopback } from "./policy.ts";
 import { filesIn } from "./project-search.ts";
+import { cacheFolders, toolFolders } from "./tool-folders.ts";
 
 /**
  * An existing server or file that the service could write to. `place` is where the project mentions it, such as
@@ -158,13 +159,14 @@ function pathsIn({ path, text }: Line, directory: string): readonly string[] {
  */
 function originalsIn(lines: readonly Line[], { root, others }: Copied, directory: string): readonly LiveStore[] {
   const own = [...foldersAround(root), homedir()];
+  const ofTools = [...toolFolders(process.env), ...cacheFolders(process.env)];
   return lines.flatMap(({ path: file, place, text }) =>
     (text.match(/(?<![\w.~/})-])(?:\.\.|~)?\/[\p{L}\d_.@/-]+/gu) ?? []).flatMap((word) => {
       const given = resolve(directory, dirname(file), word.replace(/^~/, homedir()));
       if (CODE.test(given) || !existsSync(given)) return [];
       const path = withoutLinks(given);
       const isSafe = word.startsWith("..") && (isWithin(path, others) || isWithin(root, [path]));
-      const isOfTool = path.startsWith(`${homedir()}/.`) && !isWithin(path, others);
+      const isOfTool = isWithin(path, ofTools) && !isWithin(path, others);
       return isSafe || isOfTool || !isWithin(path, own) ? [] : { kind: "original" as const, path, place };
     }),
   );
@@ -178,6 +180,16 @@ function storesAt(path: string, place: string): readonly LiveStore[] {
     return !/^\/(proc|sys)\//.test(path) && isDatabaseFile(path) ? [{ kind: "file", path, place }] : [];
   const names = facts?.isDirectory() ? orElse(() => readdirSync(path), []) : [];
   return names.filter((name) => /^\.s\.PGSQL\.\d+$/.test(name)).flatMap((name) => storesAt(resolve(path, name), place));
+}
+
+/** The other machines that the env files of this folder name, and those of the stores in this shell's variables. */
+export function configuredHosts(directory: string): readonly string[] {
+  const names = entriesOf(directory).flatMap(({ name }) => (ENV_FILE.test(name) && !UNREAD.test(name) ? name : []));
+  const lines = [
+    ...names.flatMap((name) => linesOf(name, projectText(resolve(directory, name)))),
+    ...linesOf("shell", Object.values(process.env).join("\n")),
+  ];
+  return lines.flatMap(remoteStoresIn).flatMap((store) => (store.kind === "remote" ? store.host : []));
 }
 
 /**

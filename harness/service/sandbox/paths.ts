@@ -1,5 +1,5 @@
 /** Paths as the sandbox compares them: absolute, and without symbolic links. */
-import { readlinkSync, realpathSync } from "node:fs";
+import { lstatSync, readlinkSync, realpathSync, type Stats } from "node:fs";
 import { homedir, tmpdir } from "node:os";
 import { basename, dirname, join, resolve } from "node:path";
 import { orElse } from "../../core/or-else.ts";
@@ -26,8 +26,15 @@ export function withoutLinks(path: string): string {
   }
 }
 
+/** Undefined if the path is missing or not accessible. It does not follow a final link. */
+export function factsOf(path: string): Stats | undefined {
+  return orElse(() => lstatSync(path, { throwIfNoEntry: false }), undefined);
+}
+
 export function isWithin(path: string, folders: Iterable<string>): boolean {
-  return [...folders].some((folder) => path === folder || path.startsWith(folder.replace(/\/?$/, "/")));
+  for (const folder of folders)
+    if (path.startsWith(folder) && (folder.endsWith("/") || (path[folder.length] ?? "/") === "/")) return true;
+  return false;
 }
 
 /** Matches these absolute paths in a text, also as the start of a longer path. */

@@ -12,23 +12,41 @@ export interface Policy {
   readonly addresses: readonly Endpoint[];
   /** The allowed Unix sockets, files, and folders, with symbolic links resolved. */
   readonly paths: readonly string[];
-  /** Database files created before this time are protected. In milliseconds since 1970. */
+  /** Files created before this time belong to the user. In milliseconds since 1970. */
   readonly since: number;
   /** Files that are protected, whatever their age. */
   readonly protectedFiles: readonly string[];
-  /** The user's original files to protect. Absent if the process does not run in a copy of the project. */
+  /** Absent only in the check of the sandbox. */
   readonly userFiles?: UserFiles;
-  /** Allows all network connections, which an installation needs. */
+  /** Allows all connections. */
   readonly isOnline?: boolean;
+  /** Set for a build, which may download from any web server but these. */
+  readonly downloads?: { readonly except: readonly string[] };
 }
 
 export interface UserFiles {
   /** The original paths that were copied, and the targets of their symbolic links. */
-  readonly project: readonly string[];
-  /** The folders inside `project` that may still be written. */
+  readonly originals: readonly string[];
+  /** The user's folders in which the commands run without a copy. */
+  readonly inPlace: readonly string[];
+  /** The folders of tools, in which everything may change. */
+  readonly tools: readonly string[];
+  /** The folders in which everything but an existing database may change. */
   readonly caches: readonly string[];
-  /** The project's topmost parent folder below the home folder or a temporary folder. */
-  readonly around: string;
+  readonly home: string;
+  readonly isBuild: boolean;
+}
+
+/**
+ * A blocked write to:
+ * - `file`: a database that is older than the run.
+ * - `original`: a path of the project, beside its copy.
+ * - `existing`: any other file or folder that is older than the run.
+ * - `new-database`: a new database outside the run's folders.
+ */
+export interface FileBlock {
+  readonly kind: "file" | "original" | "existing" | "new-database";
+  readonly path: string;
 }
 
 /**
@@ -38,10 +56,15 @@ export interface UserFiles {
 export type Block =
   | { readonly kind: "address"; readonly host: string; readonly port: number; readonly isAbsent: boolean }
   | { readonly kind: "socket"; readonly path: string; readonly isAbsent: boolean }
-  /** A blocked write to a database file (`file`), or to any other file or folder of the user (`original`). */
-  | { readonly kind: "file" | "original"; readonly path: string }
+  | FileBlock
   /** The sandbox cannot read this program's calls, so it refuses all of them. */
   | { readonly kind: "unreadable"; readonly program: string };
+
+/** `isOfService` is true if a replica or a worker was blocked, and false for a step or a test. */
+export type OnBlock = (block: Block, isOfService: boolean) => void;
+
+/** The ports of HTTP, HTTPS, SSH, and Git, from which a build downloads. */
+export const DOWNLOAD_PORTS = [80, 443, 22, 9418];
 
 /** Unix sockets that are always allowed, because the C library uses them for name lookups and the system log. */
 export const SYSTEM_SOCKETS = [
@@ -64,7 +87,7 @@ export const SYSTEM_SOCKETS = [
  */
 export function policyOf(names: Readonly<Record<string, string>>, allow: readonly string[], directory: string): Policy {
   const ofRun = Object.entries(names).flatMap(([name, value]) => {
-    if (/^(port|sharedPort|http2Port|scratch|files)\b/.test(name)) return value;
+    if (/^(port|sharedPort|http2Port|scratch|files|state)\b/.test(name)) return value;
     if (!value.includes("://") || !URL.canParse(value)) return [];
     // Query parameters override the URL's host and port, as in libpq.
     const { searchParams, port } = new URL(value);
@@ -92,4 +115,15 @@ export function isLoopback(host: string): boolean {
 
 export function addressText({ host, port }: Endpoint): string {
   return host.includes(":") ? `[${host}]:${port}` : `${host}:${port}`;
+}
+
+/** Whether nothing listens at the blocked address. */
+export function isAbsent(block: Block): boolean {
+  return "isAbsent" in block && block.isAbsent;
+}
+
+/** The blocked address, path, or program. */
+export function subjectOf(block: Block): string {
+  if (block.kind === "unreadable") return block.program;
+  return block.kind === "address" ? addressText(block) : block.path;
 }

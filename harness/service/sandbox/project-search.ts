@@ -16,6 +16,8 @@ export interface Holder {
   readonly places: readonly string[];
   /** The host name that the project uses for the blocked IP address. */
   readonly host?: string;
+  /** The variable from which the project takes the blocked path, and the start of its URL, such as `sqlite:///`. */
+  readonly variable?: { readonly name: string; readonly scheme: string };
 }
 
 interface Line {
@@ -32,6 +34,9 @@ const LOCK_FILE = /lock(\.json|\.yaml)?$|\.sum$/;
  */
 const UNREAD_FILE = /\.(md|rst|txt|log|out|html|ndjson|example|sample|gitignore)$|^report\.json$/;
 const COMMENT = /^\s*(#|\/\/|\/?\*)/;
+/** A line that reads a variable in code, or that sets one in an env file or the shell. */
+const VARIABLE =
+  /\b(?:[Ee]nv|ENV|[Gg]etenv|environ(?:\.get)?)(?:\.|[([]\s*["'])(?!HOME\b)([A-Z]\w+)|^(?:export +)?([A-Z][A-Z\d_]+)=|^the variable (?!HOME |PWD |OLDPWD |_ )(\w+) of this shell/gm;
 /** A smaller number, such as 25, occurs in many lines that are not about a port. */
 const DISTINCT_PORT_MIN = 1024;
 /** Limits for a search in a large repository. It begins with the files nearest to the top. */
@@ -67,7 +72,10 @@ export async function holderOf(block: Exclude<Block, { kind: "unreadable" }>, di
       basename(mainFileOf(block.path)),
       ...(block.kind === "socket" ? [dirname(block.path)] : []),
     ];
-    return { places: placesOf(parts.map(having).find((found) => found.length > 0) ?? []) };
+    const found = parts.map(having).find((some) => some.length > 0) ?? [];
+    const dotFolder = /\/(\.[^/]+)\/[^/]+$/.exec(block.path)?.[1];
+    const [variable] = [...found, ...(dotFolder ? having(dotFolder) : [])].flatMap(variableIn);
+    return { places: placesOf(found), ...(variable && { variable }) };
   }
   const named = lines.flatMap((line) => hostsIn(line.text, block.port).map((host) => ({ ...line, host })));
   const host = await firstNameOf(block, [...new Set(named.map((one) => one.host))]);
@@ -95,6 +103,11 @@ async function linesIn(directory: string): Promise<readonly Line[]> {
     text,
   }));
   return [...texts.flat().filter(({ text }) => !COMMENT.test(text)), ...inherited];
+}
+
+function variableIn({ place, text }: Line): readonly NonNullable<Holder["variable"]>[] {
+  const name = [...`${place}\n${text}`.matchAll(VARIABLE)].map((found) => found.slice(1).join("")).at(0);
+  return name === undefined ? [] : [{ name, scheme: /\b(sqlite[\w+]*:\/\/\/|file:)/.exec(text)?.[0] ?? "" }];
 }
 
 /** The hosts of the URLs and addresses in a line that lead to this port. */

@@ -1,5 +1,5 @@
 import { once } from "node:events";
-import { readdir, readFile, writeFile } from "node:fs/promises";
+import { readFile, writeFile } from "node:fs/promises";
 import { type AddressInfo, createServer } from "node:net";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
@@ -90,7 +90,9 @@ test("a sandboxed command reaches only what is its own, and the failure names ea
   expect(failure).toContain("of ./data/orders, a database file from before this run. That path is in config.json:4");
 });
 
-test("a run goes on if the service hides a block, and its report names the block", { tags: "linux" }, async () => {
+test("a run goes on if the service hides a block at its start, and its report names the block", {
+  tags: "linux",
+}, async () => {
   const directory = await temporaryFiles({ "dev.sqlite": SQLITE });
   const command = `echo changed >>${directory}/dev.sqlite; ${misbehaving("none")}`;
   await writeTargetFolder(directory, { start: { command, sandbox: true } });
@@ -102,18 +104,28 @@ test("a run goes on if the service hides a block, and its report names the block
   );
 });
 
-test.for([
-  ["moves it away", "true", [".kept", "notes.txt"]],
-  ["keeps it if an older file was removed", "rm .kept/old.json", [".kept", "new.db", "new.db-wal", "notes.txt"]],
-] as const)("a run names a new database outside its folders, and %s", { tags: "linux" }, async ([, more, left]) => {
-  const [directory, home] = [await temporaryFiles({}), await temporaryFiles({ ".kept/old.json": "{}" })];
-  const migrate = `cd ${home}; touch new.db new.db-wal notes.txt .kept/allowed.db; ${more}; false`;
-  const sandbox = { allow: [`${home}/.kept/allowed.db`] };
-  await writeTargetFolder(directory, { start: { migrate, sandbox, storeProxy: false, toxiproxy: false } });
-  const { stderr } = await idemproof(["run", "target.yaml", "--only", "retry-after-answer"], { directory });
-  expect(stderr).toContain(`created the database ${home}/new.db outside`);
-  expect((await readdir(home)).filter((name) => !name.includes(".idemproof-")).sort()).toEqual(left);
-  expect(await readdir(join(home, ".kept"))).toContain("allowed.db");
+test("a call that is blocked during a request prevents a pass, until the file ignores it", {
+  tags: "linux",
+}, async () => {
+  const calls: unknown[] = [];
+  const bank = createServer((socket) => calls.push(socket.destroy()));
+  onTestFinished(() => void bank.close());
+  await once(bank.listen(0, "127.0.0.1"), "listening");
+  const address = `127.0.0.1:${(bank.address() as AddressInfo).port}`;
+  const directory = await temporaryFiles({
+    "charge.cjs": `require("diagnostics_channel").subscribe("http.server.request.start", ({ request }) => {
+      if (request.method === "POST") fetch("http://${address}").catch(() => {});
+    });`,
+  });
+  const ran = async (sandbox: unknown) => {
+    const command = `export NODE_OPTIONS='--require ./charge.cjs'; ${misbehaving("none")}`;
+    await writeTargetFolder(directory, { start: { command, sandbox } });
+    return idemproof(["run", "target.yaml", "--quick", "--only", "retry-after-answer"], { directory });
+  };
+  const { code, stdout } = await ran(undefined);
+  expect([code, calls]).toEqual([3, []]);
+  expect(stdout.replace(/\s+/g, " ")).toContain(`sandbox: { ignore: ["${address}"] }`);
+  expect([(await ran({ ignore: [address] })).code, calls]).toEqual([0, []]);
 });
 
 test("a sandboxed command reaches what the file allows", async () => {
@@ -122,10 +134,20 @@ test("a sandboxed command reaches what the file allows", async () => {
   expect(stderr).not.toContain("blocked");
 });
 
-test("install runs outside the sandbox, and the output says so", async () => {
-  const { done, stderr } = await migrated(() => ({ sandbox: true, install: `${process.execPath} migrate.cjs` }));
-  expect(done).toEqual(ALL);
-  expect(stderr).toContain("running start.install, outside the sandbox");
+test("install reaches no server or database of the user, and its failure says where the step belongs", async () => {
+  const { done, database, stderr } = await migrated(() => ({
+    sandbox: true,
+    install: `${process.execPath} migrate.cjs`,
+  }));
+  expect([done, database]).toEqual([OWN, SQLITE]);
+  if (process.platform === "linux") expect(stderr).toMatch(/config\.json:2.\n.*from start\.install to start\.migrate/);
+});
+
+test("install reaches the registry that its settings name", async () => {
+  const install = `${process.execPath} migrate.cjs`;
+  const env = (port: number) => ({ PORT: "${port}", npm_config_registry: `http://localhost:${port}/` });
+  const { done } = await migrated((port) => ({ sandbox: true, install, env: env(port) }));
+  expect(done).toEqual(["port", ...OWN]);
 });
 
 test("the sandbox is on unless the file says `sandbox: false`", async () => {

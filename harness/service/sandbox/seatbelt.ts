@@ -7,9 +7,9 @@ import { execFile } from "node:child_process";
 import { promisify } from "node:util";
 import { isDatabaseFile } from "./database-file.ts";
 import { isWithin, withoutLinks } from "./paths.ts";
-import { isLoopback, type Policy, type UserFiles } from "./policy.ts";
+import { DOWNLOAD_PORTS, isLoopback, type Policy, type UserFiles } from "./policy.ts";
 import { filesIn } from "./project-search.ts";
-import { PACKAGE_CACHES } from "./user-files.ts";
+import { PACKAGE_CACHES, protectedAt } from "./user-files.ts";
 
 /** The ports, sockets, and database files that existed before the target started. */
 export interface Existing {
@@ -40,15 +40,17 @@ export function listenersIn(netstat: string): Pick<Existing, "ports" | "sockets"
 
 /** Builds the `sandbox-exec` profile. The order matters, because the last matching rule wins. */
 export function profileOf(policy: Policy, existing: Existing): string {
-  const { addresses, paths, protectedFiles, userFiles, isOnline } = policy;
+  const { addresses, paths, protectedFiles, userFiles, downloads, isOnline } = policy;
   const sockets = existing.sockets.filter((path) => !isWithin(path, paths));
-  const files = [...existing.files.filter((path) => !isWithin(path, paths)), ...protectedFiles];
+  const isKept = (path: string) => !isWithin(path, paths) && (!userFiles || protectedAt(path, userFiles) !== "nothing");
+  const files = [...existing.files.filter(isKept), ...protectedFiles];
   const withJournals = files.flatMap(withJournalsOf);
   const tcp = (address: string): string => `network-outbound (remote tcp ${quoted(address)})`;
   const rules = [
     "version 1",
     "allow default",
     `deny ${tcp("*:*")}`,
+    ...(downloads === undefined ? [] : DOWNLOAD_PORTS.map((port) => `allow ${tcp(`*:${port}`)}`)),
     `allow ${tcp("localhost:*")}`,
     ...existing.ports.map((port) => `deny ${tcp(`localhost:${port}`)}`),
     ...addresses.map(({ host, port }) => `allow ${tcp(`${isLoopback(host) ? "localhost" : "*"}:${port}`)}`),
@@ -60,10 +62,10 @@ export function profileOf(policy: Policy, existing: Existing): string {
   return [...new Set(rules)].map((rule) => `(${rule})`).join("\n");
 }
 
-function projectRules({ project, caches }: UserFiles, allowed: readonly string[]): readonly string[] {
-  const open = [...caches, ...allowed.filter((path) => isWithin(path, project)).flatMap(withJournalsOf)];
+function projectRules({ originals, tools, caches }: UserFiles, allowed: readonly string[]): readonly string[] {
+  const open = [...tools, ...caches, ...allowed.flatMap(withJournalsOf)].filter((path) => isWithin(path, originals));
   return [
-    ...project.map((path) => `deny file-write* (subpath ${quoted(path)})`),
+    ...originals.map((path) => `deny file-write* (subpath ${quoted(path)})`),
     ...open.map((path) => `allow file-write* (subpath ${quoted(path)})`),
     `allow file-write* (regex #"${PACKAGE_CACHES.source.replaceAll("\\/", "/")}")`,
   ];

@@ -16,7 +16,7 @@ type Rule = readonly [pattern: RegExp, fix: (name: string) => string | LikelyFix
 const RULES: readonly Rule[] = [
   [
     /The "no new privileges" flag is set/,
-    () => "sudo does not work in the sandbox. Move that step to start.install, or set start.sandbox: false",
+    () => "sudo does not work in the sandbox. Run that step before Idemproof, or set start.sandbox: false",
   ],
   [
     /connect EPERM (\S+)|(\S+:\d+): connect: operation not permitted/,

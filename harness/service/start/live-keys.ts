@@ -1,8 +1,9 @@
-/** Warns if a target gets a live Stripe key. A client that bypasses the mock would then move real money. */
+/** Refuses a live Stripe key that nothing keeps from Stripe. A client that bypasses the mock would move real money. */
 import { readFile } from "node:fs/promises";
 import { resolve } from "node:path";
-import { warn } from "../../core/warning.ts";
+import { Failure } from "../../core/fail.ts";
 import type { Target } from "../../model/target/target.ts";
+import { allowedBy } from "../../model/target/target-sandbox.ts";
 import { templatesOf } from "../../model/target/target-start.ts";
 import { type Project, variablesOf } from "../compose/project.ts";
 import { ownEnvironment } from "../process/reaper.ts";
@@ -14,16 +15,30 @@ const LIVE_KEY = /(?<![a-z])[sr]k_live_[a-z0-9]/i;
 /** The env files that frameworks load automatically. */
 const ENV_FILES = [".env", ".env.local"];
 
-/** The warnings already printed, because each environment of a run finds the same keys. */
-const warned = new Set<string>();
+/** `project` is the compose project, if there is one. */
+export async function checkLiveKeys(target: Target, project?: Project): Promise<void> {
+  const why = whyExposed(target);
+  if (why !== null) await refuseLiveKeys(target, why, project);
+}
 
-export async function warnOfLiveKeys(target: Target, project?: Project): Promise<void> {
+/** Throws a `usage` failure if the target gets a live key. `why` says why its calls can reach Stripe. */
+export async function refuseLiveKeys(target: Target, why: string, project?: Project): Promise<void> {
   const places = (await liveKeyPlaces(target, project)).join(", ");
-  if (places === "" || warned.has(places)) return;
-  warned.add(places);
-  warn(
-    `${target.file.name} gets a live Stripe key from ${places}. A call that does not reach a mock would move real money: replace the key with one such as sk_test_local`,
+  if (places === "") return;
+  throw new Failure(
+    "usage",
+    `${target.file.name} was not started: it gets a live Stripe key from ${places}, and ${why}. A call that does not reach a mock would move real money. In start.env, replace the key with one such as sk_test_local`,
   );
+}
+
+function whyExposed({ file: { start } }: Target): string | null {
+  if (start?.compose?.outbound) return "start.compose.outbound is true";
+  if (start?.sandbox === false) return "start.sandbox is false";
+  const entry = (typeof start?.sandbox === "object" ? start.sandbox.allow : []).find((one) => {
+    const allowed = allowedBy(one);
+    return allowed?.kind === "address" && allowed.port === 443 && /^\*$|(^|\.)stripe\.com$/.test(allowed.host);
+  });
+  return entry === undefined ? null : `start.sandbox.allow has ${entry}`;
 }
 
 /** Lists the variables and files that contain a live key. It never returns the key itself. */

@@ -12,7 +12,9 @@ import type { EnvironmentOptions } from "../environment-options.ts";
 import type { MigrationOptions } from "../migration/saved-state.ts";
 import { SharedMigration } from "../migration/shared-migration.ts";
 import { StartMigration } from "../migration/start-migration.ts";
-import type { Reaper } from "../process/reaper.ts";
+import { Reaper } from "../process/reaper.ts";
+import { buildSandbox } from "../sandbox/build-sandbox.ts";
+import type { ProjectCopy } from "../sandbox/project-copy.ts";
 import { sayOnce } from "../sandbox/say-once.ts";
 import { checkUnbuilt, dateBack, hasBuildStep, whyBuild } from "./built-program.ts";
 import { withConfigFiles } from "./config-files.ts";
@@ -24,6 +26,8 @@ export interface Prepared {
   readonly migrated: string | null;
   readonly started: string | null;
 }
+
+type InstallOptions = Omit<StepOptions, "names"> & Pick<EnvironmentOptions, "skipAddressCheck" | "database">;
 
 /** All environments of a process share one instance. */
 export class Preparation {
@@ -50,7 +54,7 @@ export class Preparation {
     const { start } = file;
     if (start?.compose === undefined) return null;
     const directory = resolve(base, start.directory ?? ".");
-    await this.install(reaper, target, options);
+    await this.install(target, options);
     this.#stack ??= import("../compose/shared-stack.ts").then(({ SharedStack }) => new SharedStack());
     return (await this.#stack).open(
       reaper,
@@ -66,15 +70,15 @@ export class Preparation {
     );
   }
 
-  /** Runs `start.install` in the user's folder, without a sandbox, so that the next run can reuse its downloads. */
-  async install(reaper: Reaper, target: Target, options: EnvironmentOptions): Promise<void> {
+  /** Runs `start.install` in the user's folder, so that the next run can reuse its downloads. */
+  async install(target: Target, options: EnvironmentOptions): Promise<void> {
     const {
       file: { start },
       directory: base,
     } = target;
     if (start === undefined) return;
     const directory = resolve(base, start.directory ?? ".");
-    this.#installed ??= installUnlessBuilt(reaper, target, { ...options, start, directory, names: {}, sandbox: null });
+    this.#installed ??= installUnlessBuilt(target, { ...options, start, directory });
     await this.#installed;
   }
 
@@ -86,16 +90,16 @@ export class Preparation {
   }
 }
 
-async function installUnlessBuilt(reaper: Reaper, target: Target, options: StepOptions): Promise<void> {
+async function installUnlessBuilt(target: Target, options: InstallOptions): Promise<void> {
   const {
     start: { built, install: command },
     directory,
   } = options;
   checkMigrations(options.start, directory);
-  if (built === undefined) return install(reaper, options);
+  if (built === undefined) return install(target, options);
   if (!hasBuildStep(command)) {
     // Install first, because a `prepare` script of the package may build the program.
-    if (command === undefined || whyBuild(target, built) !== null) await install(reaper, options);
+    if (command === undefined || whyBuild(target, built) !== null) await install(target, options);
     return checkUnbuilt(target, built);
   }
   const reason = whyBuild(target, built);
@@ -103,7 +107,7 @@ async function installUnlessBuilt(reaper: Reaper, target: Target, options: StepO
     return void sayOnce(escaped(`start.install is skipped, because ${built} is newer than its sources`));
   sayOnce(escaped(`start.install runs, because ${reason}`));
   const [program, beganMs] = [resolve(directory, built), Date.now()];
-  await install(reaper, options).catch((error: unknown) => {
+  await install(target, options).catch((error: unknown) => {
     // Mark the program as outdated, because a failed build may leave a partial result.
     dateBack(program, 0);
     throw error;
@@ -111,11 +115,14 @@ async function installUnlessBuilt(reaper: Reaper, target: Target, options: StepO
   dateBack(program, beganMs);
 }
 
-/** The installation gets no environment-specific variables. */
-export async function install(reaper: Reaper, options: StepOptions): Promise<void> {
+/** The installation gets no environment-specific variables. With `copy`, it runs there, and always in a sandbox. */
+export async function install(target: Target, options: InstallOptions, copy?: ProjectCopy): Promise<void> {
   const { start, directory } = options;
   const found = await stat(directory).catch(() => null);
   if (!found?.isDirectory()) throw new Failure("usage", `start.directory: found no folder ${directory}`);
+  if (start.install === undefined) return;
   const env = Object.fromEntries(Object.entries(start.env).filter(([, text]) => namesIn(text).length === 0));
-  await runStep(reaper, { ...options, start: { ...start, env }, names: {} }, "install", start.install);
+  await using reaper = new Reaper();
+  const sandbox = start.sandbox === false && !copy ? null : await buildSandbox(reaper, target, options, copy);
+  await runStep(reaper, { ...options, start: { ...start, env }, names: {}, sandbox }, "install", start.install);
 }

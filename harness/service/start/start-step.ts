@@ -31,8 +31,7 @@ export async function runStep(
   if (command === undefined) return;
   const { start, secrets, signal } = options;
   signal.throwIfAborted();
-  const isOutside = step === "install" && start.sandbox && options.sandbox === null;
-  options.onStep(`running start.${step}${isOutside ? ", outside the sandbox" : ""}`);
+  options.onStep(`running start.${step}`);
   const log = join(options.logs, `${step}.log`);
   const process = await reaper.start(targetCommand(options, command, options.names, log));
   const patience = new Patience({ process, databases: options.databases }, start.prepareMs, (progress) =>

@@ -107,7 +107,7 @@ function usersFolder(watch: DataFiles, options: Options): FolderStore {
     return NO_STORE.read();
   };
   const reason =
-    "it is in your own folder: let the service write it below ${scratch}, or in the copy that `start.sandbox: true` makes";
+    "it is in your own folder: let the service write it below ${scratch}, or in the sandbox's copy of the project";
   return {
     store: { ...NO_STORE, read, [Symbol.asyncDispose]: async () => watch[Symbol.dispose]() },
     unrestored: () => sentencesOn(written, reason, options),

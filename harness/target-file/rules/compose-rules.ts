@@ -9,7 +9,8 @@ import { startTexts } from "../start-texts.ts";
 
 const UNSUPPORTED: readonly (readonly [Path, string])[] = [
   [["start", "command"], "the compose file has the command"],
-  [["start", "sandbox"], "a compose stack has its own isolation"],
+  [["start", "sandbox", "link"], "a compose stack uses no copy of the project"],
+  [["start", "sandbox", "copy"], "a compose stack uses no copy of the project"],
   [["start", "files"], "mount config files in the compose file"],
   [["start", "baseline"], "a bench cannot start the service a second time"],
   [["http2"], "Idemproof reaches only one port of the container"],

@@ -85,7 +85,7 @@ export function nodeStack(files: ProjectFiles, isLastResort = false): Stack | nu
     stepsOf("build").some((step) => step.startsWith(`${program} build`));
   const before = [...(needsBuild ? stepsOf("build") : []), ...steps.slice(0, -1)];
   const others = before.filter((step) => !MIGRATES.test(step) && !/seed|prisma generate/.test(step));
-  // Put only build steps into `install`, because it runs outside the sandbox.
+  // Put only build steps into `install`, because it gets no database.
   const builds = others.filter((step) => isBuildStep(step) || stepsOf("build").includes(step));
   const prisma = usesPrisma(files, scripts) ? files.sources.filter(({ path }) => path.endsWith(".prisma")) : [];
   const migration =

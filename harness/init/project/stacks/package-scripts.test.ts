@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { temporaryFiles } from "../../../dev/testing/temporary-files.ts";
 import { ProjectFiles } from "../../../service/source/project-files.ts";
-import { riskyScriptIn, scriptsRunBy, withoutSecrets } from "./package-scripts.ts";
+import { scriptsRunBy, withoutSecrets } from "./package-scripts.ts";
 
 test("a command runs its script, those before and after it, and those that they call", async () => {
   const scripts = {
@@ -17,13 +17,6 @@ test("a command runs its script, those before and after it, and those that they 
   const files = new ProjectFiles(await temporaryFiles({ "package.json": manifest }));
   const names = scriptsRunBy(files, "test -d node_modules || npm ci\nnpm run seed").map(({ name }) => name);
   expect(names).toEqual(["postinstall", "preseed", "db:drop", "seed", "fill", "prisma.seed", "postseed"]);
-});
-
-test("a script of the installation is a risk only if it does more than build", async () => {
-  const scripts = { postinstall: "prisma generate && husky", build: "tsc && node types-from-db.js" };
-  const files = new ProjectFiles(await temporaryFiles({ "package.json": JSON.stringify({ scripts }) }));
-  expect(riskyScriptIn(files, "npm ci && node_modules/.bin/tsc")).toBeUndefined();
-  expect(riskyScriptIn(files, "npm ci && node_modules/.bin/tsc && node types-from-db.js")).toBe("build");
 });
 
 test.each([

@@ -2,7 +2,6 @@
 import { isMap, parseJson } from "../../../core/json.ts";
 import type { ProjectFiles } from "../../../service/source/project-files.ts";
 import { isHarmless, namesSecret, upperName } from "../settings/env-values.ts";
-import { workspaceOf } from "./workspace.ts";
 
 interface Script {
   readonly name: string;
@@ -57,23 +56,6 @@ export function isBuildStep(step: string): boolean {
 export function onlyPrints(script: string): boolean {
   const steps = script.replaceAll(/'[^']*'|"[^"`$]*"/g, "").split(/&&|;/);
   return steps.every((step) => /^\s*(echo\b[^|&<>`$]*|exit \d+)?\s*$/.test(step));
-}
-
-/** Returns the name of a package script that `install` runs and that may do more than build, if there is one. */
-export function riskyScriptIn(files: ProjectFiles, install: string): string | undefined {
-  const isInstalled = [".", workspaceOf(files) ?? "."].some((folder) => files.has(`${folder}/node_modules`));
-  const runs = isInstalled ? install.replace(/test -d node_modules \|\| [^&]*/, "") : install;
-  const riskySteps = ({ text }: Script): readonly string[] =>
-    text
-      .split(/[;&|]+/)
-      .map((step) => step.trim().replace(/^(cross-env )?([A-Z_]+=\S* +)*/, ""))
-      .filter((step) => !isBuildStep(step) && !/^(true|(npm|pnpm|yarn) run [\w:-]+)?$/.test(step));
-  const called = scriptsRunBy(files, runs).find((one) => riskySteps(one).length > 0);
-  // Also checks the `build` script, because `init` copies its steps into `install` without `npm run`.
-  const written = scriptsRunBy(files, "npm run build").find((one) =>
-    riskySteps(one).some((step) => runs.includes(step)),
-  );
-  return (called ?? written)?.name;
 }
 
 /** Redacts secrets in a script. Hosts, ports, and paths stay, because they show which database it uses. */

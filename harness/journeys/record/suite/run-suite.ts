@@ -2,7 +2,7 @@
 
 import { join } from "node:path";
 import type { RunningTarget } from "../../../service/running-target.ts";
-import { NO_SANDBOX } from "../../../service/sandbox/sandbox.ts";
+import { NO_SANDBOX } from "../../../service/sandbox/protection.ts";
 import { ProjectFiles } from "../../../service/source/project-files.ts";
 import { tellingCount } from "../request-count.ts";
 import { Collector } from "./collector.ts";
