@@ -54,6 +54,8 @@ export function targetFileOf(name: string, axes: Axes, tallyFolder: string, know
         ...(hasProvider && { PROVIDER: placeholder("dependency.pay") }),
       },
       ready: "GET /health",
+      // The service writes its tally outside the run's folders, and a copy would hold the whole repository.
+      sandbox: false,
     },
     ...(hasProvider && { dependencies: { pay: PROVIDER } }),
     callers: {

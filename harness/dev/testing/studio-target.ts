@@ -11,6 +11,8 @@ export function studioTarget(routes: string, env: Readonly<Record<string, string
       command: run(`${name}-server.js`),
       env: { PORT: "${port}", ...urls, ROUTES: routes, ...env },
       ready: "GET /health",
+      // The service then runs in one environment, so its tests need less CPU time.
+      sandbox: false,
     },
     dependencies: {
       bank: {
