@@ -27,7 +27,11 @@ test.each<[Scheme, object]>([
   ],
   [
     "shopify",
-    { "x-shopify-webhook-id": "msg_1", "x-shopify-hmac-sha256": "dVoBgT9qKdKGPlhhGXn4bkE0zYcnyC9FoIYoo2C332o=" },
+    {
+      "x-shopify-webhook-id": "msg_1",
+      "x-shopify-event-id": "msg_1",
+      "x-shopify-hmac-sha256": "dVoBgT9qKdKGPlhhGXn4bkE0zYcnyC9FoIYoo2C332o=",
+    },
   ],
   [
     "standard-webhooks",

@@ -55,7 +55,13 @@ export const SCHEMES = {
   },
   stripe: { header: "stripe-signature", value: "t=${timestamp},v1=${digest}", text: "${timestamp}.${body}" },
   github: { header: "x-hub-signature-256", value: "sha256=${digest}", headers: { "x-github-delivery": "${message}" } },
-  shopify: { header: "x-shopify-hmac-sha256", headers: { "x-shopify-webhook-id": "${message}" }, encoding: "base64" },
+  // Shopify tells apps to find duplicates by the id of the event, or by that of its delivery to one subscription. A retry
+  // repeats both (https://shopify.dev/docs/apps/build/webhooks/ignore-duplicates).
+  shopify: {
+    header: "x-shopify-hmac-sha256",
+    headers: { "x-shopify-webhook-id": "${message}", "x-shopify-event-id": "${message}" },
+    encoding: "base64",
+  },
   razorpay: { header: "x-razorpay-signature", headers: { "x-razorpay-event-id": "${message}" } },
   paddle: {
     header: "paddle-signature",

@@ -45,16 +45,20 @@ export function signaturesFor(recorded: Headers, variables: Variables): readonly
 }
 
 /**
- * Signs the body with the current time. The message id in `headers` stays the same. A further signature in `headers`,
+ * Signs the body with the current time. Each message id in `headers` stays the same. A further signature in `headers`,
  * such as GitHub's older one, is renewed over the same text.
  */
 export function freshSignature(sign: Sign, headers: Headers, body: string, variables: Variables): Headers {
   const secret = sign.secret.replace(/\$\{env:(\w+)\}/g, (_, name: string) => variables[name] ?? "");
-  const [idHeader = ""] = Object.entries(hmacOf(sign).headers).find(([, value]) => value === "${message}") ?? [];
-  const [id, at] = [headers[idHeader.toLowerCase()] ?? crypto.randomUUID(), Date.now() / 1000];
+  const idHeaders = Object.entries(hmacOf(sign).headers).flatMap(([name, value]) =>
+    value === "${message}" ? name.toLowerCase() : [],
+  );
+  const ids = Object.fromEntries(Object.entries(headers).filter(([name]) => idHeaders.includes(name)));
+  const [id, at] = [Object.values(ids)[0] ?? crypto.randomUUID(), Date.now() / 1000];
   const further = Object.entries(headers).flatMap(([name, value]) => ownSchemes({ [name]: value }).slice(0, 1));
   const forms = further.map(({ header, value, algorithm, encoding }) => ({ header, value, algorithm, encoding }));
-  return Object.assign({}, ...[...forms, {}].map((form) => signatureOf({ ...sign, ...form, secret }, id, body, at)));
+  const signed = [...forms, {}].map((form) => signatureOf({ ...sign, ...form, secret }, id, body, at));
+  return Object.assign({}, ...signed, ids);
 }
 
 function schemesOf(headers: Headers): readonly Omit<Sign, "secret">[] {

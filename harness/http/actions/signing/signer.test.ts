@@ -21,3 +21,8 @@ test("a recording with an unknown secret gets both signatures of GitHub from the
     "x-hub-signature-256": digest("sha256"),
   });
 });
+
+test("a fresh signature keeps both ids of a recorded Shopify delivery", () => {
+  const ids = { "x-shopify-webhook-id": "delivery-1", "x-shopify-event-id": "event-1" };
+  expect(freshSignature({ scheme: "shopify", secret: "made-up" }, ids, "{}", {})).toMatchObject(ids);
+});
