@@ -10,7 +10,10 @@ export async function withDocuments(file: TargetFile, directory: string): Promis
     if (one.openapi === undefined) continue;
     // Import this module only when needed, because its libraries are slow to load.
     const { documentedAt } = await import("./openapi/routes.ts");
-    dependencies[name] = { ...(await documentedAt(resolve(directory, one.openapi))), ...one };
+    const documented = await documentedAt(resolve(directory, one.openapi));
+    // A document names a header, but does not say that the provider drops a repeat.
+    const isGuess = documented.key !== undefined && one.key === undefined && one.preset === undefined;
+    dependencies[name] = { ...documented, ...(isGuess && { keyConfirmed: false }), ...one };
   }
   return { ...file, dependencies };
 }

@@ -13,6 +13,7 @@ import { isLongEnough, keepSecret } from "../model/target/secrets.ts";
 import type { DescribedTarget } from "../model/target/target.ts";
 import { requestsIn, withoutTestedRoutes } from "../model/target/untested.ts";
 import { withAnyRequests, withCommandsAsRequests, withScheduledCommands } from "./commands.ts";
+import { withCommentedGuesses } from "./commented-guesses.ts";
 import { envFileSecrets } from "./env-secrets.ts";
 import { withEnvironment } from "./environment-values.ts";
 import { withForms } from "./forms.ts";
@@ -50,10 +51,11 @@ const QUERIES = ["effects", "totals", "records"];
 export async function readTarget(path: string): Promise<DescribedTarget> {
   const part = PARTS.find((one) => path.endsWith(`#${one}`)) ?? null;
   const file = await fileAt(part === null ? path : path.slice(0, -part.length - 1));
-  const source = new YamlSource(await textIn(file));
+  const text = await textIn(file);
+  const source = new YamlSource(text);
   const problems = [...source.problems];
   if (source.value === undefined) throw failureOf(file, problems);
-  const target = check(source.value, dirname(resolve(file)), part);
+  const target = check(withCommentedGuesses(source, text), dirname(resolve(file)), part);
   for (const mistake of [...foldedRules(source), ...("mistakes" in target ? target.mistakes : [])]) {
     // Skip a name with a non-breaking space, because that space was already reported.
     if (String(mistake.path.at(-1)).includes("\u00a0")) continue;

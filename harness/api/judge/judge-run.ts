@@ -10,6 +10,7 @@ import { routePlanter } from "../../journeys/judge/route-planter.ts";
 import { questionReasons } from "../../journeys/judge/route-questions.ts";
 import { selectionReasons, selectsNoRoute } from "../../journeys/judge/selection-reasons.ts";
 import { inconclusiveReasons, unrunCheckReason, weight } from "../../model/judging/check.ts";
+import { guessedKeyReasons } from "../../model/judging/guessed-keys.ts";
 import { incompleteReasons } from "../../model/judging/incomplete-run.ts";
 import { announced, type Judgement, judgementOf, type ScenarioVerdict } from "../../model/judging/judgement.ts";
 import type { AnyPlanter } from "../../model/judging/place.ts";
@@ -63,6 +64,7 @@ export function runReasons(history: RunHistory, scenarios: readonly ScenarioVerd
     ...incompleteReasons(history, scenarios),
     ...operationReasons(history, scenarios),
     ...questionReasons(history),
+    ...guessedKeyReasons(history),
   ];
 }
 

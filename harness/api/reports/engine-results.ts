@@ -6,6 +6,7 @@ import { lostRows, rowOf } from "../../journeys/advice/route-table.ts";
 import { unrunQuestions } from "../../journeys/advice/unrun-questions.ts";
 import { newRouteQuestions } from "../../journeys/judge/new-routes.ts";
 import { promiseQuestions, roleQuestions } from "../../journeys/judge/route-questions.ts";
+import { guessedKeyQuestions } from "../../model/judging/guessed-keys.ts";
 import { type Judgement, overall } from "../../model/judging/judgement.ts";
 import { newQuestions } from "../../model/run/base-comparison.ts";
 import { hasRoutes, routeGroupsIn } from "../../model/run/route-group.ts";
@@ -45,6 +46,7 @@ export function allQuestions(judgement: Judgement): readonly Warning[] {
     ...newRouteQuestions(history),
     ...roleQuestions(history),
     ...operationQuestions(judgement),
+    ...guessedKeyQuestions(history),
     ...promiseQuestions(routeGroupsIn(history.scenarios)),
     ...(judgement.unproved ?? []),
     ...unrunQuestions(history),

@@ -18,7 +18,7 @@ import type { SavedRecord, SavedRoute } from "./saved-routes.ts";
 const ANSWERS = {
   ofRoute: ["routes", "saved", "accepted", "deliveryFields", "differentRequest", "secondUse", "equalEffects", "afterUndo", "whileQueued", "otherSender", "lostWebhook", "staleRead"],
   ofKeys: ["retentionMs", "afterDecline", "afterFailedJob", "repeatedHeader", "volatile"],
-  ofMock: ["key", "ignoresKeys", "atMostOnce", "required", "optional", "undoes"],
+  ofMock: ["key", "keyConfirmed", "ignoresKeys", "atMostOnce", "required", "optional", "undoes"],
   ofTables: ["count", "ignore", "sometimes"],
 };
 

@@ -1,6 +1,6 @@
 /**
  * Runs a mutant as a user would: `init` with its smoke test, and then a quick run. If the service has no `answers` to
- * add to the target file, `init --run` does both.
+ * add to the target file, and no mock, `init --run` does both.
  */
 
 import { existsSync, readFileSync, writeFileSync } from "node:fs";
@@ -41,8 +41,8 @@ export async function runAsUser(mutant: Mutant, options: RunOptions): Promise<Ju
   if (failure !== undefined) return { verdict: "invalid", line: lineOf(failure, /^.*:\d+.*/m) };
   const judged = async (...args: readonly string[]) =>
     judgementOf((await idemproofIn(directory, options, [...args, ...limitsOf(mutant, options)])).output);
-  if (Object.keys(mutant.service.answers).length === 0 && !mutant.isRouteAlone && except === undefined)
-    return judged(...initArguments(mutant), "--run");
+  const needsAnswers = Object.keys(mutant.service.answers).length + mocksOf(mutant.service.env).length > 0;
+  if (!needsAnswers && !mutant.isRouteAlone && except === undefined) return judged(...initArguments(mutant), "--run");
   const ofInit = await initTarget(mutant, options);
   if (ofInit) return ofInit;
   const run = (...choice: readonly string[]) => judged("run", "target.yaml", "--quick", ...choice);
@@ -71,11 +71,13 @@ export async function initTarget(mutant: Mutant, options: RunOptions): Promise<J
 
 function initArguments({ service: { start, migrate, env } }: Mutant): readonly string[] {
   const variables = Object.entries(env).flatMap((pair) => ["--env", pair.join("=")]);
-  const mocks = Object.values(env)
-    .flatMap((value) => /(?<=\$\{dependency\.)\w+/.exec(value) ?? [])
-    .flatMap((name) => ["--dependency", name]);
+  const mocks = mocksOf(env).flatMap((name) => ["--dependency", name]);
   const flags = ["--start", start, ...(migrate ? ["--migrate", migrate] : []), ...variables, ...mocks];
   return ["init", "--yes", "--record-command", "node smoke.mjs", ...flags];
+}
+
+function mocksOf(env: Mutant["service"]["env"]): readonly string[] {
+  return Object.values(env).flatMap((value) => /(?<=\$\{dependency\.)\w+/.exec(value) ?? []);
 }
 
 export function limitsOf({ original }: Mutant, { seed }: RunOptions): readonly string[] {
@@ -116,7 +118,8 @@ export function judgementOf(output: string): Judgement {
 }
 
 function addAnswers(path: string, answers: Mutant["service"]["answers"]): void {
-  const target = parseDocument(readFileSync(path, "utf8"));
+  // The providers of all these services honour keys.
+  const target = parseDocument(readFileSync(path, "utf8").replaceAll("keyConfirmed: false", "keyConfirmed: true"));
   for (const [key, value] of Object.entries(answers)) target.setIn(key.split("."), value);
   writeFileSync(path, String(target));
 }

@@ -2,11 +2,11 @@
 
 import { Failure } from "../../core/fail.ts";
 import type { Judgement } from "../../model/judging/judgement.ts";
+import { GUESSED_KEY } from "../../model/target/target-dependencies.ts";
 import type { ProjectFiles } from "../../service/source/project-files.ts";
 import { mapIn, valueIn } from "../../target-file/file-value.ts";
 import type { Given, Proposal } from "../proposal/proposal.ts";
 
-const KEY = { header: "Idempotency-Key" };
 const SETS_KEY = /["'`]idempotency-key["'`]\s*(:|=>|\]\s*=(?!=))|(set|add|append|header)\(["'`]idempotency-key["'`],/i;
 
 /** Leaves dependencies that the user wrote unchanged. `judgement` is a `Failure` if the run did not take place. */
@@ -35,16 +35,18 @@ export function withKeysAt(given: Given, hasKeys: (dependency: string) => boolea
       hasKeys(name),
   );
   if (names.length === 0) return { given, notes: [] };
-  const advice = "If the provider ignores that header, replace `key` with `ignoresKeys: true`";
-  const keyed = names.map((name) => [name, { ...mapIn(all, [name]), key: KEY }]);
-  const reasons = names.map((name) => [`dependencies/${name}`, `a guess. ${advice}`]);
+  const advice = "A run asks you about that if it matters";
+  const keyed = names.map((name) => [name, { ...mapIn(all, [name]), key: GUESSED_KEY, keyConfirmed: false }]);
+  const reasons = names.map((name) => [`dependencies/${name}`, `a guess: the provider honours this key. ${advice}`]);
   return {
     given: {
       ...given,
       place: { ...given.place, dependencies: { ...all, ...Object.fromEntries(keyed) } },
       reasons: { ...given.reasons, ...Object.fromEntries(reasons) },
     },
-    notes: names.map((name) => `calls carry an ${KEY.header}, so the file says that ${name} honours keys. ${advice}`),
+    notes: names.map(
+      (name) => `calls carry an ${GUESSED_KEY.header}, so the file guesses that ${name} honours keys. ${advice}`,
+    ),
   };
 }
 

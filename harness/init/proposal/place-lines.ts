@@ -41,7 +41,7 @@ export function placeLines({ place, reasons = {}, workers = [], own }: Given): r
         : entries({ [name]: value });
       // Puts the comment about a mock's key on its own line. A reader would miss it at the end of a long line.
       if (path === "dependencies/" && isMap(value) && "key" in value && reasons[at] !== undefined)
-        return below(name, [...entries(withoutKey(value)), comment(reasons[at]), ...entries({ key: value["key"] })]);
+        return below(name, keyedMockLines(value, reasons[at]));
       return [`${first}${reasons[at] === undefined ? "" : ` ${comment(reasons[at])}`}`, ...rest];
     });
   const start = mapIn(place, ["start"]);
@@ -52,8 +52,8 @@ export function placeLines({ place, reasons = {}, workers = [], own }: Given): r
   ];
 }
 
-function withoutKey({ key: _, ...rest }: Written): Written {
-  return rest;
+function keyedMockLines({ key, keyConfirmed, ...rest }: Written, reason: string): readonly string[] {
+  return [...entries(rest), comment(reason), ...entries({ key, ...(keyConfirmed !== undefined && { keyConfirmed }) })];
 }
 
 function workLines(workers: readonly string[]): readonly string[] {

@@ -82,5 +82,5 @@ test("a retry that was refused is a comment, and no promise about its body", () 
 test("the guess that a provider honours keys has a line of its own, above the key", () => {
   const place = { ...given.place, dependencies: { bank: { respond: { "POST /*": { body: { id: "${id}" } } } } } };
   const text = targetText(withKeysAt({ ...given, place }, () => true).given, untriedProposal([candidate]));
-  expect(text).toMatch(/^ +# a guess\. .{0,80}`ignoresKeys: true`\n +key: /m);
+  expect(text).toMatch(/^ +# a guess: .{0,80}\n +key: .*\n +keyConfirmed: false$/m);
 });

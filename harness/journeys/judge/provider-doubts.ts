@@ -1,4 +1,5 @@
 /** Finds trials that cannot be decided without knowing how a provider responds, or whether it honours idempotency keys. */
+import { guessedKeyQuestion, keyQuestionName } from "../../model/judging/guessed-keys.ts";
 import type { Question } from "../../model/run/footprint.ts";
 import { routeAt } from "../../model/run/outbound.ts";
 import type { RouteGroup, RouteTrial } from "../../model/run/route-group.ts";
@@ -14,7 +15,10 @@ interface ProviderDoubt {
 export function providerDoubtIn(trial: RouteTrial, { differences }: Assessment): ProviderDoubt | undefined {
   const { unknownCall, mergedCalls = [] } = trial.end;
   if (unknownCall) return { state: "undecided", reason: `the response to ${unknownCall.site} is unknown` };
-  const [merged] = avoidableRepeatsIn(trial);
+  const [dropped] = avoidableRepeatsIn(trial, "droppedCalls");
+  if (dropped)
+    return { state: "undecided", reason: `it is only a guess that ${routeAt(dropped).dependency} honours keys` };
+  const [merged] = avoidableRepeatsIn(trial, "mergedCalls");
   if (merged)
     return { state: "undecided", reason: `the file does not say whether ${routeAt(merged).dependency} honours keys` };
   const paused =
@@ -27,7 +31,7 @@ export function providerDoubtIn(trial: RouteTrial, { differences }: Assessment):
 export function providerQuestions({ trials }: RouteGroup): readonly Question[] {
   const all = trials
     .filter(({ kind }) => kind !== "clean")
-    .flatMap((trial) => [...ofResponse(trial), ...ofKeys(trial)]);
+    .flatMap((trial) => [...ofResponse(trial), ...ofKeys(trial), ...ofGuessedKeys(trial)]);
   return all.filter((one, at) => all.findIndex(({ name }) => name === one.name) === at);
 }
 
@@ -48,12 +52,12 @@ function ofResponse(trial: RouteTrial): readonly Question[] {
 }
 
 function ofKeys(trial: RouteTrial): readonly Question[] {
-  return (trial.end.unknownCall ? [] : avoidableRepeatsIn(trial)).map((site) => {
+  return (trial.end.unknownCall ? [] : avoidableRepeatsIn(trial, "mergedCalls")).map((site) => {
     const { dependency } = routeAt(site);
     const field = trial.end.mergedFields?.[site];
     const place = field === undefined ? "header: Idempotency-Key" : `body: ${JSON.stringify(field)}`;
     return {
-      name: `the keys of ${dependency}`,
+      name: keyQuestionName(dependency),
       isAboutProvider: true,
       harms: ["twice"],
       message: `${duringTrial(trial)}, the service repeats ${site} with the same ${field?.slice(1) ?? "Idempotency-Key"}. Does the provider honour it?`,
@@ -65,11 +69,16 @@ function ofKeys(trial: RouteTrial): readonly Question[] {
   });
 }
 
+function ofGuessedKeys(trial: RouteTrial): readonly Question[] {
+  return avoidableRepeatsIn(trial, "droppedCalls").map((site) => guessedKeyQuestion(routeAt(site)));
+}
+
 /**
  * Lists the calls repeated under an idempotency key that the provider is not known to honour.
  * Repeats caused by a paused lease holder are unavoidable, and left out.
  */
-function avoidableRepeatsIn({ end: { mergedCalls = [], callsAfterPause = [] } }: RouteTrial): readonly string[] {
+function avoidableRepeatsIn({ end }: RouteTrial, kind: "mergedCalls" | "droppedCalls"): readonly string[] {
+  const { [kind]: repeats = [], callsAfterPause = [] } = end;
   const countIn = (all: readonly string[], site: string): number => all.filter((one) => one === site).length;
-  return mergedCalls.filter((site) => countIn(mergedCalls, site) > countIn(callsAfterPause, site));
+  return repeats.filter((site) => countIn(repeats, site) > countIn(callsAfterPause, site));
 }

@@ -251,7 +251,7 @@ export class Play {
     const members = [...this.#members.keys()].map((name) => requests.named(name));
     this.isDoubtful = target.noise.doubts.note(this.base, now, requests.main, members) || this.#hasMissedJob;
     this.guesses = target.noise.guesses.between(this.base, now);
-    for (const kind of ["mergedCalls", "mismatchedCalls"] as const) {
+    for (const kind of ["mergedCalls", "droppedCalls", "mismatchedCalls"] as const) {
       const calls = now.states.flatMap((state, at) => state[kind]?.slice(this.base.states[at]?.[kind]?.length) ?? []);
       if (calls.length > 0) this.end[kind] = calls;
     }

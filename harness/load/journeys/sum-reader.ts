@@ -3,6 +3,7 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { RecentMap } from "../../core/recent-map.ts";
 import { type OpenedStores, openStores } from "../../journeys/play/service/open-stores.ts";
+import { guessedKeyGap } from "../../model/judging/guessed-keys.ts";
 import { routeLine, siteOf } from "../../model/run/outbound.ts";
 import type { Stage } from "../../operations/run/stage.ts";
 import type { SeenCall } from "../../service/mocks/seen-call.ts";
@@ -63,7 +64,7 @@ export class SumReader implements AsyncDisposable {
     this.#timer = setInterval(forget, FORGET_EVERY_MS).unref();
   }
 
-  /** Messages about the calls that no mock has served. */
+  /** Messages about the calls that no mock has served, or that one has dropped on a guess. */
   get refusals(): readonly string[] {
     return [...this.#refusals];
   }
@@ -124,6 +125,7 @@ export class SumReader implements AsyncDisposable {
   #count(call: SeenCall): void {
     const [name, key] = [siteOf(call), call.key ?? call.undeclaredKey];
     if (call.result === "undeclared") this.#refusals.add(`the mock refused ${name}: add \`${routeLine(call)}\``);
+    if (call.isDroppedOnGuess) this.#refusals.add(guessedKeyGap(call.dependency));
     if (call.result !== "executed" || call.noun === null || (key && this.#keys.get(`${name} ${key}`))) return;
     if (key) this.#keys.set(`${name} ${key}`, true);
     else this.keyless.add(name);

@@ -24,6 +24,8 @@ const NAMES_COUNTED = 20_000;
 export class StreamedCalls implements AttemptListener {
   /** The routes that no sample called, and that got calls which match no operation. */
   readonly unexplained = new Set<string>();
+  /** The dependencies whose mocks dropped a repeated call on the guess that they honour keys. */
+  readonly guessed = new Set<string>();
   readonly #settings: CallSettings;
   readonly #parts: WatchParts;
   readonly #owners = new Owners();
@@ -130,6 +132,7 @@ export class StreamedCalls implements AttemptListener {
     for (const call of batch.calls) {
       this.#waiting.push(call);
       this.#called.add(call.dependency);
+      if (call.isDroppedOnGuess) this.guessed.add(call.dependency);
       if (call.noun !== null) for (const name of call.names) this.#uses.set(name, (this.#uses.get(name) ?? 0) + 1);
     }
     return true;

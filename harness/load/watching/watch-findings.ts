@@ -3,6 +3,7 @@
  */
 
 import { grouped } from "../../core/grouped.ts";
+import { guessedKeyGap } from "../../model/judging/guessed-keys.ts";
 import type { RunFacts } from "../../model/run/event.ts";
 import { unreadWriteReasons } from "../../model/run/watch-gaps.ts";
 import { isListed } from "../../model/run/writes.ts";
@@ -70,6 +71,7 @@ function ofSources({ streams, settings, tables, calls, parts: { clean } }: LoadW
     ...(failure === null ? [] : [gapOf(clean(`the change stream was lost: ${failure}. ${SWITCH_OFF}`))]),
     ...missing.map((reason) => gapOf(clean(`no table was watched, because ${reason}. ${SWITCH_OFF}`))),
     ...unreadWriteReasons(streams.found.gaps(), settings.tables.rules.ignore).map((text) => gapOf(clean(text))),
+    ...[...(calls?.guessed ?? [])].map((dependency) => gapOf(guessedKeyGap(dependency))),
     ...streams.found.omitted().map((text) => omission(clean(text))),
     ...(unexplained.length === 0
       ? []

@@ -80,6 +80,8 @@ export interface OutboundCall extends Route {
   readonly throttled?: number;
   /** The fault declined the call with a 400 that the dependency did not store, so the same call can succeed later. */
   readonly isUnstored?: true;
+  /** The call repeats a key, and only a guess that the dependency honours keys kept it from a second effect. */
+  readonly isDroppedOnGuess?: true;
   /** A fingerprint of the payload that ignores ids, numbers, and times. Set only for a write without a key. */
   readonly likeness?: string;
   /**

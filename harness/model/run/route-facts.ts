@@ -320,6 +320,8 @@ export interface TrialEnd {
   readonly mergedCalls?: readonly string[];
   /** For those routes of `mergedCalls` whose key is an event id in the body: its JSON pointer. */
   readonly mergedFields?: Readonly<Record<string, string>>;
+  /** The routes of the repeated calls that a mock dropped on the guess that its provider honours keys. */
+  readonly droppedCalls?: readonly string[];
   /** The routes of the calls that a provider rejected because their idempotency key had been used with another payload. */
   readonly mismatchedCalls?: readonly string[];
   /**

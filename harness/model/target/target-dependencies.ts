@@ -15,6 +15,8 @@ const FORWARD = "a URL such as http://127.0.0.1:4010 or http://127.0.0.1:${share
 
 /** The placeholder body that `init` writes for a mock response if it does not know the real one. */
 export const GUESSED_BODY = { id: "${id}" };
+/** Where `init` expects the idempotency key of a call. */
+export const GUESSED_KEY = { header: "Idempotency-Key" };
 
 const reply = z.strictObject({
   status: status.default(200).describe("The status of the response"),
@@ -113,6 +115,12 @@ const dependency = z.strictObject({
     .optional()
     .describe(
       "Where a call has its idempotency key. Default: where the preset expects it. Without a preset, the default is no key",
+    ),
+  keyConfirmed: z
+    .boolean()
+    .optional()
+    .describe(
+      "`false`: it is only a guess that the provider honours keys, so the run asks you if the mock drops a repeated call. Default: `false` for a key that comes from `openapi`, and otherwise `true`",
     ),
   ignoresKeys: z
     .boolean()

@@ -123,6 +123,7 @@ export function outboundCallOf(
     ...(cut && { cut }),
     ...(throttled && { throttled }),
     ...(call.isUnstored && { isUnstored: true }),
+    ...(call.isDroppedOnGuess && { isDroppedOnGuess: true }),
     ...(likeness && { likeness }),
     ...(undeclaredKey && { undeclaredKey }),
     ...(tie && { tie: { reference: tie.owner.reference, endpoint: tie.owner.endpoint, by: tie.by } }),

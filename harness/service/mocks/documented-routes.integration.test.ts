@@ -51,6 +51,16 @@ test("a dependency responds from its document, with a new id for each effect, an
   expect(peer.results()).toEqual(["executed", "replayed", "executed", "read", "executed", "undeclared"]);
 });
 
+test.each([
+  [{}, true],
+  [{ keyConfirmed: true }, undefined],
+  [{ key: { header: "idempotency-key" } }, undefined],
+])("with %j, the key of a document counts as a guess: %s", async (settings, isGuess) => {
+  await using peer = await stock(DOCUMENT, settings);
+  for (const _ of [1, 2]) await peer.call("POST", "/v1/holds", "a");
+  expect(peer.dependencies.log.calls.map(({ isDroppedOnGuess }) => isDroppedOnGuess)).toEqual([undefined, isGuess]);
+});
+
 test("a key that one POST route does not declare stops no repeat, and `respond` wins", async () => {
   const document = DOCUMENT.replace("paths:", "paths:\n  /moves: { post: {} }");
   await using peer = await stock(document, { respond: { "GET /holds/*": { status: 404, body: {} } } });

@@ -46,6 +46,24 @@ test.each([
   }
 });
 
+const GUESSED = { key: { header: "idempotency-key" }, keyConfirmed: false };
+
+test.each([
+  [GUESSED, "POST /pay a=1", 1],
+  [GUESSED, "POST /pay a=2", 1],
+  [{ ...GUESSED, key: { body: "/a" } }, "POST /pay a=1", 1],
+  [GUESSED, "PUT /pay a=1", 0],
+  [{ ...GUESSED, safe: ["POST /*"] }, "POST /pay a=1", 0],
+  [{ ...GUESSED, keyConfirmed: true }, "POST /pay a=1", 0],
+  [{ ...GUESSED, ignoresKeys: true }, "POST /pay a=1", 0],
+  [{ key: GUESSED.key }, "POST /pay a=1", 0],
+])("with %j, the repeat %s makes %i drops on a guess", async (settings, repeat, expected) => {
+  await using bank = await provider({ respond, ...settings });
+  await bank.call(repeat.replace("a=2", "a=1"), "k");
+  await bank.call(repeat, "k");
+  expect((await bank.store.read()).droppedCalls).toHaveLength(expected);
+});
+
 test("a row has no provider key, and a repeated PUT adds no row", async () => {
   await using bank = await provider({ respond, key: { body: "/token" } });
   for (const line of ["POST /pay token=k&a[b]=1", "PUT /plan a=1", "PUT /plan a=1", "PUT /plan a=2"])

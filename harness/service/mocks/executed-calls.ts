@@ -19,7 +19,9 @@ interface Effect {
   readonly digest: string;
 }
 
-type Notes = Required<Pick<StoreState, "guesses" | "mergedCalls" | "mergedFields" | "mismatchedCalls">>;
+type Notes = Required<
+  Pick<StoreState, "guesses" | "mergedCalls" | "mergedFields" | "droppedCalls" | "mismatchedCalls">
+>;
 
 interface Hidden {
   readonly notes: Notes;
@@ -45,6 +47,7 @@ export class ExecutedCalls implements RestorableStore {
     guesses: [],
     mergedCalls: [],
     mergedFields: {},
+    droppedCalls: [],
     mismatchedCalls: [],
   };
 
@@ -81,6 +84,10 @@ export class ExecutedCalls implements RestorableStore {
 
   noteGuess(guess: GuessedReply & Route): void {
     this.#notes = { ...this.#notes, guesses: [...this.#notes.guesses, guess] };
+  }
+
+  noteDropped(call: SeenCall): void {
+    this.#notes = { ...this.#notes, droppedCalls: [...this.#notes.droppedCalls, siteOf(call)] };
   }
 
   noteMismatch(call: SeenCall): void {

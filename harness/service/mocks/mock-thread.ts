@@ -52,7 +52,7 @@ export type FromMocks =
   | { readonly type: "refused"; readonly host: string };
 
 /** A finished call to a mock. `atMs` is its arrival time, from `Date.now()`. */
-export type EndedCall = Arrival & CallEnd & { readonly atMs: number };
+export type EndedCall = Arrival & CallEnd & Pick<SeenCall, "isDroppedOnGuess"> & { readonly atMs: number };
 
 /** A batch of finished calls. The mock thread sends it to the port that was passed to `handOver`. */
 export interface CallBatch {

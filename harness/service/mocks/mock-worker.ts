@@ -48,7 +48,7 @@ dependencies.log.observer = {
     tell({ type: "added", id: count, arrival: arrivalOf(call) });
   },
   ended(call) {
-    const { result, made, isGuarded, at, cut } = call;
+    const { result, made, isGuarded, at, cut, isDroppedOnGuess } = call;
     const id = ids.get(call);
     if (id !== undefined) tell({ type: "ended", id, end: { result, made, isGuarded } });
     else if (port)
@@ -57,6 +57,7 @@ dependencies.log.observer = {
         result,
         made,
         ...(cut && { cut }),
+        ...(isDroppedOnGuess && { isDroppedOnGuess }),
         atMs: Date.now() - (performance.now() - at),
       });
   },

@@ -69,7 +69,7 @@ export class Mock {
 
   /** Removes the `key` setting of the target file. Call it only before any call has had a key. */
   dropKey(): void {
-    const { key: _, ...file } = this.file;
+    const { key: _key, keyConfirmed: _confirmed, ...file } = this.file;
     this.file = file;
     this.keyPlace = this.#preset.key;
   }
@@ -240,8 +240,19 @@ export class Mock {
     const error = this.#preset.errorReply("fatal", call.noun);
     if ((await this.#faults.pass(call, "before")) === "fail" || this.#faults.isDown(call)) return error;
     const used = call.key === null || this.#preset.ignoresKeys ? undefined : this.#keys.get(call.key);
+    if (used && this.#dropsOnGuess(call, handler, used)) {
+      call.isDroppedOnGuess = true;
+      this.#executed?.noteDropped(call);
+    }
     const reaction = await (used ? this.#again(call, handler, payload, used) : this.#first(call, handler, payload));
     return ({ go: reaction, fail: error, close: "close" } as const)[await this.#faults.pass(call, "after")];
+  }
+
+  /** Whether this repeat would take effect again if the guess is wrong, and the provider ignores keys. */
+  #dropsOnGuess(call: SeenCall, handler: Handler, { result: first }: KeyUse<Executed>): boolean {
+    const isGuess = this.file.keyConfirmed === false && this.file.preset === undefined && !handler.isForwarded;
+    const isHarmless = /^(PUT|DELETE) /.test(call.route) || (first !== null && first.result !== "executed");
+    return isGuess && !isHarmless;
   }
 
   async #first(call: SeenCall, handler: Handler, payload: string): Promise<Reaction> {

@@ -54,6 +54,7 @@ export interface SeenCall extends Arrival {
   /** The status with which the mock throttled the call. See `OutboundCall`. */
   throttled?: number;
   isUnstored?: true;
+  isDroppedOnGuess?: true;
   result: OutboundResult;
   /** The details of the call's result, as documented in `OutboundCall`. `names` holds the new ids in the response. */
   made: Partial<Record<"id" | "amount" | "undoes" | "parameter" | "names", string | undefined>>;
