@@ -22,6 +22,7 @@ export interface DirectOptions {
   readonly volatile?: readonly string[];
   readonly contract?: string;
   readonly effects?: string;
+  readonly responsesOnly?: boolean;
   readonly rateLimit?: string;
   readonly maxObjects?: number;
 }
@@ -34,13 +35,16 @@ export function isDirect({ url, curl }: DirectOptions): boolean {
 }
 
 export function remoteOf(options: DirectOptions): Remote {
-  const { rateLimit, maxObjects, effects, outcome = [], url = [] } = options;
+  const { rateLimit, maxObjects, effects, outcome = [], url = [], responsesOnly } = options;
+  if (responsesOnly && effects !== undefined)
+    throw new Failure("usage", "found --effects and --responses-only, expected one of them");
   return {
     ...(rateLimit !== undefined && { rate: rateOf(rateLimit) }),
     ...(maxObjects !== undefined && { objectsMax: maxObjects }),
     ...(isDirect(options) && { isDirect: true }),
     ...(options.connection?.some(({ name }) => name === "location") && { followsRedirects: true }),
     ...(effects !== undefined && { list: listOf(effects, url) }),
+    ...(responsesOnly && { isResponsesOnly: true }),
     ...(isDirect(options) && outcome.length === 0 && { findsOutcome: true }),
   };
 }

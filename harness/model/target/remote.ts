@@ -16,6 +16,8 @@ export interface Remote {
    * The value of `--effects`, such as `GET /v1/charges`. The run derives `effects` from it during the first requests.
    */
   readonly list?: string;
+  /** The flag `--responses-only`. */
+  readonly isResponsesOnly?: true;
   /** The curl command has `-L`. */
   readonly followsRedirects?: true;
   /** `--outcome` was not given, so the run detects those fields during the first requests. */
