@@ -71,7 +71,7 @@ export function groundTruthOn(on: z.ZodType<string | string[], string | string[]
           .enum(["warn", "inconclusive"])
           .optional()
           .describe(
-            "What happens if a run has an open question, or has seen no effect at all. `inconclusive`: the run cannot pass. `warn`: the run passes with a warning. Default: `inconclusive` for a question about a journey, and otherwise `warn`",
+            "What happens if a run has an open question, or has seen no effect at all. `inconclusive`: the run cannot pass. `warn`: the run passes with a warning. Default: `warn` for a question about an operation, and otherwise `inconclusive`. To judge only responses, write `warn`",
           ),
         on: watched
           .optional()
