@@ -29,7 +29,9 @@ interface Cluster extends Omit<ClusterMaker, "initialise"> {
   run(file: "initdb" | "postgres", args: readonly string[]): Promise<KeptProcess>;
 }
 
-const INITDB = ["--auth=trust", "--username=postgres", "--encoding=UTF8", "--locale=C", "--no-sync"];
+/** The built-in locale needs nothing from the machine, and lets `lower()` and `citext` handle letters such as `É`. */
+const LOCALE = ["--encoding=UTF8", "--locale=C", "--locale-provider=builtin", "--builtin-locale=C.UTF-8"];
+const INITDB = ["--auth=trust", "--username=postgres", ...LOCALE, "--no-sync"];
 /** Disables the Unix socket, because a path in a temporary directory can exceed the length limit for sockets. */
 const EMBEDDED_SETTINGS = { listen_addresses: "127.0.0.1", unix_socket_directories: "", ssl: "on" };
 
