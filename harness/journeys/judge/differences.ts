@@ -3,12 +3,14 @@ import { batchOf } from "../../model/run/batch.ts";
 import type { RouteGroup, RouteTrial } from "../../model/run/route-group.ts";
 import { differencesBetween, isNumeric, type StateDifference, type Varying } from "../../model/run/state-changes.ts";
 import { isListed } from "../../model/run/writes.ts";
+import { withRowsOfBaseline } from "./pool-rows.ts";
 
 /** Lists the differences between a trial and a baseline, except in the tables and columns that `tables.ignore` names. */
 export function differencesFrom(group: RouteGroup, trial: RouteTrial, clean: RouteTrial): readonly StateDifference[] {
-  const { changes, isInJob, isSecondPlay } = trial.end;
+  const { isInJob, isSecondPlay } = trial.end;
   const { beforeJobs } = clean.end;
-  const varying = varyingIn(group, trial);
+  const { changes, copies } = withRowsOfBaseline(group, trial, clean);
+  const varying = { ...copies, ...varyingIn(group, trial) };
   // Only its job may tell the items of a batch apart.
   const mayBeEarly = beforeJobs !== undefined && !isInJob && !isSecondPlay && !batchOf(trial);
   if (mayBeEarly && differencesBetween(changes, beforeJobs, varying).length === 0) return [];

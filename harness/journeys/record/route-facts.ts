@@ -15,10 +15,12 @@ import type { Writer } from "./find-writers.ts";
 import { hasFormToken } from "./form-token.ts";
 import { clientIdsOf, suggestsKey } from "./identity/client-ids.ts";
 import type { ProbeSetting } from "./identity/probe.ts";
+import { writtenRows } from "./journey-actions.ts";
 import type { JourneyRequest } from "./journey-requests.ts";
 import { isPage } from "./journey-requests.ts";
 import { rateLimitersIn } from "./rate-limiters.ts";
 import { requestRecordsIn } from "./request-records.ts";
+import { rowPoolsOf } from "./row-pools.ts";
 import { storedEvidence } from "./stored-evidence.ts";
 
 /** The evidence on which tables are logs, caches, or idempotency keys. All routes of a recorded test share it. */
@@ -70,12 +72,17 @@ export async function factsOf(writer: Writer, all: readonly JourneyRequest[], jo
   const differentRequest = valueFor(name, file?.differentRequest) ?? ("open" as const);
   const bindsPayload = isNamedKey || differentRequest === "runs" || differentRequest === "refused";
   const ofKey = request.measuredKey !== undefined && !bindsPayload && ({ isKeyOnlyMeasured: true } as const);
+  const rowPools = rowPoolsOf(points, writtenRows(request));
+  const ofPools = Object.keys(rowPools).length > 0 && { rowPools };
   return {
     journey,
     route: name,
     ...(request.formerName !== name && { formerRoute: request.formerName }),
     firstCalls: await firstCallsOf(writer),
-    ...(roles && { ...roles, evidence: { ...roles.evidence, ...ofKey, transient: await transientOf(writer) } }),
+    ...(roles && {
+      ...roles,
+      evidence: { ...roles.evidence, ...ofKey, ...ofPools, transient: await transientOf(writer) },
+    }),
     ...(file &&
       hasSnapshot(file) && {
         snapshot: { name: snapshotNameOf(journey, file), ...(file.logs && { logs: file.logs }) },

@@ -24,6 +24,8 @@ export interface RoleEvidence {
    * from the first one, so the service knows that it is a repeat.
    */
   readonly repeatLogs?: RepeatLogs;
+  /** Absent if the route takes no row with `skip locked`, and in older histories. */
+  readonly rowPools?: RowPools;
   /** Only an experiment shows the key of this route, and the owner has not said that it binds its payload. */
   readonly isKeyOnlyMeasured?: true;
   /** The calls that have an address or a sentence, as a mail does. Absent in older histories. */
@@ -33,6 +35,9 @@ export interface RoleEvidence {
 }
 
 export type RepeatLogs = Readonly<Record<string, "marked" | "equal">>;
+
+/** The tables from which a request takes any free row, each with the columns to which it copies that row's values. */
+export type RowPools = Readonly<Record<string, readonly string[]>>;
 
 /** `id`: a primary or foreign key. `label`: a text or a boolean. `decimal`: a type with fractions. */
 export type ColumnType = "id" | "label" | "decimal";
