@@ -1,0 +1,63 @@
+/**
+ * Finds the effects of a request that no final state shows. Each trial then ends as its baseline does, even if it has
+ * doubled or lost such an effect.
+ */
+import type { StateChange } from "../../../../model/run/state-changes.ts";
+import { baseNameOf } from "../../../../model/run/writes.ts";
+import type { ObservedStep } from "../../../plans/route-plans.ts";
+import type { Baseline } from "../../../play/baselines/baselines.ts";
+import { tablesIn } from "../../../play/state/checkpoint.ts";
+import type { JourneyRoute } from "../../journey-route.ts";
+
+/** The columns whose trials look for a doubled or lost effect. */
+const COUNTING = ["retry", "at-once", "errors", "crash"] as const;
+
+export function noteUnseenEffects(route: JourneyRoute, once: Baseline, twice: Baseline): void {
+  const { run, requests, request, target } = route;
+  if (once.points.some(({ at }) => at.statement?.name.match(/^s?publish\b/)))
+    run.omitted.add(`${request.route}: the messages that it publishes in Redis were not compared`);
+  const lateChanges = target.state.changes(request.responded, request.settled);
+  for (const queue of tracelessQueuesIn(once.points, once.trial.end.changes, lateChanges)) {
+    const place = [...tablesIn(request.settled).keys()].find((one) => baseNameOf(one) === queue);
+    const hasWorker =
+      target.polls.reads(queue) || once.points.some((one) => one.at.isLate && one.tables.includes(queue));
+    if (place === undefined || !hasWorker || target.noise.isIgnored(place)) continue;
+    const isRepeated = requests.main.onceBy !== undefined && jobsIn(twice.points, queue) > jobsIn(once.points, queue);
+    const doubt = isRepeated ? `a repeat adds a second job to ${place}` : `a doubled or lost job in ${place} may pass`;
+    const reason = `${doubt}, and that job reaches no store or mock. Give its receiver a mock, or add ${place} to \`tables.ignore\``;
+    for (const situation of COUNTING)
+      run.candidates.leaveOpen({ situation, id: `the work of the job in ${place}` }, reason, {
+        blocksPass: isRepeated && situation === "retry",
+      });
+  }
+}
+
+/**
+ * Lists the tables in which the request leaves a row that is gone at the end, while no job does other work.
+ * `lateChanges` are those after the response. They show a job's work in stores without a proxy.
+ */
+export function tracelessQueuesIn(
+  points: readonly ObservedStep[],
+  changes: readonly StateChange[],
+  lateChanges: readonly StateChange[],
+): readonly string[] {
+  const own = points.filter(({ at }) => !at.isLate);
+  const tablesOf = (verb: string): readonly string[] =>
+    own.flatMap(({ at }) => (at.kind === "write" && at.statement?.name.startsWith(verb) ? baseNameOf(at.place) : []));
+  const kept = [...tablesOf("delete"), ...changes.map(({ place }) => baseNameOf(place))];
+  const queues = [...new Set(tablesOf("insert"))].filter(
+    (table) => !kept.includes(table) && own.some(({ commits }) => commits?.includes(table)),
+  );
+  const work = [
+    ...points.flatMap(({ at, commits = [] }) => (!at.isLate ? [] : at.kind === "call" ? at.place : commits)),
+    ...lateChanges.map(({ place }) => baseNameOf(place)),
+  ];
+  return work.every((place) => queues.includes(place)) ? queues : [];
+}
+
+/** Counts the commits that add a job. A repeat's steps count as late while the first job runs, so that mark does not help. */
+function jobsIn(points: readonly ObservedStep[], queue: string): number {
+  const isOfWorker = ({ at }: ObservedStep): boolean =>
+    baseNameOf(at.place) === queue && /\b(delete from|update) (?!set\b)/.test(at.statement?.name ?? "");
+  return points.filter((one) => one.commits?.includes(queue) && !isOfWorker(one)).length;
+}
