@@ -184,7 +184,24 @@ function likeRecordOfTry({ change, side }: StateDifference, { group, trial, clea
   if (trial.fault && !isUsual) return "only a fault writes it";
   if (!isOfEachTry(group, change.place) || (hasAmount && !isOfEachRun)) return undefined;
   if (repeat?.effect === "refused") return "a refused request writes it too";
-  return mayBeLog(change.place) ? "each try writes it" : undefined;
+  return mayBeLog(change.place) || describesReplay(group, change.place) ? "each try writes it" : undefined;
+}
+
+/**
+ * Whether the row that a replay adds is about that request, and is not its work: the service never reads the table, and
+ * the row has the HTTP method, or a word or flag that the first row lacks.
+ */
+function describesReplay(group: RouteGroup, place: string): boolean {
+  const { unread, route, varying } = group.facts;
+  if (!(group.name in group.facts.onceBy) || !unread.includes(place) || senseOfTable(place) === "effect") return false;
+  const firsts = writesOnce(group).filter((one) => one.place === place);
+  const isTelling = ([column, cell]: readonly [string, string | null]): boolean => {
+    const isNewWord = /^[a-z_]+$/i.test(cell ?? "") && firsts.every(({ cells }) => cells[column] !== cell);
+    return route.startsWith(`${cell} `) || (isNewWord && firsts.length > 0 && !(`${place}.${column}` in varying));
+  };
+  return writesOfRepeat(group).some(
+    ({ change }) => change.place === place && Object.entries(change.cells).some(isTelling),
+  );
 }
 
 /**
