@@ -85,6 +85,10 @@ export const runSummarySchema = z.object({
     .array(z.string())
     .optional()
     .describe("The columns with a dash or a `?`, and `some routes` if a route got no request. A defect may hide there"),
+  notTested: z
+    .array(z.string())
+    .optional()
+    .describe("What the run has not watched or has checked only in part, and the reason for each dash"),
   untestedJobs: z
     .array(
       z.object({

@@ -9,6 +9,7 @@ import { divideInterleavings } from "../../operations/run/division.ts";
 import { runAll } from "../../operations/run/running-order.ts";
 import { endpointsWithSign } from "../../operations/run/work/work-lesson.ts";
 import type { Report } from "../../report/report.ts";
+import { unusedKnownNotes } from "../failures/known-reports.ts";
 import { withRepeatCalls } from "../failures/repeat-calls.ts";
 import { countOf } from "../failures/replay.ts";
 import { reportOf } from "../reports/run-report.ts";
@@ -59,7 +60,10 @@ export async function exploreTarget(
   const all = withoutJourneys(whole);
   const [first, ...others] = choices.shard === undefined ? all : withoutGroups(all, "explore --shard");
   const parts = [first, ...others.filter(({ target }) => target.isRelated)];
-  const notes = others.some(({ target }) => !target.isRelated) ? [DELIVERIES_LEFT_OUT] : [];
+  const notes = [
+    ...(others.some(({ target }) => !target.isRelated) ? [DELIVERIES_LEFT_OUT] : []),
+    ...unusedKnownNotes(first.target, "explore"),
+  ];
   checkStart(first.target);
   await using _ = await ReportDirectory.claim(resolve(choices.reportDir));
   const ofFirst = { ...choices, budgetMs: choices.budgetMs && choices.budgetMs / parts.length };

@@ -41,6 +41,11 @@ export function knownPathsOf({ directory, file }: KnowingTarget): readonly strin
   return [file.known ?? []].flat().map((path) => shownPath(resolve(directory, path)));
 }
 
+/** For a command whose findings no known failure can match. */
+export function unusedKnownNotes({ file }: Pick<KnowingTarget, "file">, command: string): readonly string[] {
+  return file.known === undefined ? [] : [`\`${command}\` ignores your known failures, so it may report them again`];
+}
+
 export function withKnown(report: Report, earlier: readonly KnownFile[] | undefined): Report {
   if ((earlier === undefined && report.against === undefined) || isUnchanged(report)) return report;
   return { ...report, known: comparedWith(report, earlier ?? []) };

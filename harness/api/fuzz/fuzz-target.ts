@@ -4,6 +4,7 @@ import { resolve } from "node:path";
 import { Failure } from "../../core/fail.ts";
 import { ReportDirectory } from "../../history/report-directory.ts";
 import { type ShardStart, shardText } from "../../model/run/shard.ts";
+import { unusedKnownNotes } from "../failures/known-reports.ts";
 import { withRepeatCalls } from "../failures/repeat-calls.ts";
 import { reportOf } from "../reports/run-report.ts";
 import { type EngineChoices, engineOptionsOf } from "../run/engine-options.ts";
@@ -94,7 +95,7 @@ async function fuzzPart(
     : [];
   const judgement = await fuzzRun(
     part.target,
-    { ...options, notes, shard: choices.shard },
+    { ...options, notes: [...notes, ...unusedKnownNotes(part.target, "fuzz")], shard: choices.shard },
     choices.budgetMs,
     choices.journeyRoutes,
   );

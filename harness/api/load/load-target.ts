@@ -15,6 +15,7 @@ import { LOAD_INTERRUPTED } from "../../load/report/load-words.ts";
 import { checkOperationsOf } from "../../load/thresholds.ts";
 import { type OperationMix, operationMixOf, type Weights, weightsOf } from "../../load/traffic/operation-mix.ts";
 import type { DescribedTarget } from "../../model/target/target.ts";
+import { unusedKnownNotes } from "../failures/known-reports.ts";
 import { ownCommand } from "../own-command.ts";
 import { version } from "../package.ts";
 import { saveThenShow } from "../reports/save-then-show.ts";
@@ -121,7 +122,8 @@ async function runnerOf(
     const mix = operationMixOf([first, ...others], weights, whyNoGroups(plan));
     checkTarget(mix, plan);
     const notes = names.map((name) => `the journey ${name} was not played. --operation ${name} plays it`);
-    return (options) => runLoad({ ...mix, notes: [...mix.notes, ...notes] }, options);
+    return (options) =>
+      runLoad({ ...mix, notes: [...mix.notes, ...notes, ...unusedKnownNotes(first, "load")] }, options);
   }
   const unknown = [...(weights?.keys() ?? [])].find((name) => !names.includes(name));
   if (played === undefined || unknown !== undefined)

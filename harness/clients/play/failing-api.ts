@@ -1,7 +1,7 @@
 /** The mock API for one run of the client program. It decides which requests get the scenario's faults. */
 
 import type { DescribedClient } from "../../model/client/client.ts";
-import type { PlacedFault } from "../../model/client/client-history.ts";
+import { type PlacedFault, ROUTES_MAX } from "../../model/client/client-history.ts";
 import { isResponseFault } from "../../model/client/response-fault.ts";
 import { ContractApi } from "../../service/processor/contract-api.ts";
 import { isOperation, type KeyedRequest } from "../../service/processor/keyed-request.ts";
@@ -9,9 +9,6 @@ import { withResponseFault } from "../../service/processor/response-faults.ts";
 import type { Counterpart } from "./counterpart.ts";
 import { fingerprintOf, routeOf } from "./request-record.ts";
 import type { Script } from "./scenarios.ts";
-
-/** Limits the routes that get faults, because each adds the client's waits to every round. */
-const ROUTES_MAX = 5;
 
 interface Chosen {
   readonly first: KeyedRequest;

@@ -12,6 +12,7 @@ import { isExtraRow, isListedIn } from "./differences.ts";
 import { cleanOf, writesOfRepeat, writesOfRequest } from "./right-ends.ts";
 import { isInbox, roleOf } from "./roles/roles.ts";
 import { strandedStatusIn } from "./roles/stranded-status.ts";
+import { samplingNotes } from "./sampled-trials.ts";
 
 export function routeFootprints(group: RouteGroup): WatchedTables["footprints"] {
   const all = writesOfRequest(group);
@@ -109,7 +110,7 @@ export function watchedBy(groups: readonly RouteGroup[]): WatchedTables {
   return {
     tables: [...new Set(groups.flatMap(({ tables }) => tables))],
     footprints: firstOfEach(groups.flatMap(routeFootprints), ({ operation, name }) => `${operation} ${name}`),
-    omitted: [...new Set(groups.flatMap(({ omitted }) => omitted))],
+    omitted: [...new Set(groups.flatMap((group) => [...group.omitted, ...samplingNotes(group)]))],
     gaps: gapsIn([]),
     warnings: [],
     blindSpots: [],

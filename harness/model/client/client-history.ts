@@ -12,6 +12,9 @@ import type { ResponseFault, ResponseKind } from "./response-fault.ts";
 /** The scenario that every run executes first. It shows what the client does when nothing fails. */
 export const UNDISTURBED = "undisturbed";
 
+/** Limits the routes that get faults, because each adds the client's waits to every round. */
+export const ROUTES_MAX = 5;
+
 /**
  * A fault that is injected into one request. `kill-*` kills the client while it waits for the response. `copy-*`
  * duplicates the request, and only the command `stutter` uses it.

@@ -6,7 +6,7 @@ import type { Report } from "../report.ts";
 
 type Remark = { readonly kind: "coverage" | "partial" | "detail"; readonly text: string };
 
-export function spendingRemarks({ spent, scenarios }: Report): readonly Remark[] {
+export function spendingRemarks({ spent, scenarios, shard, recipe }: Report): readonly Remark[] {
   if (spent === undefined) return [];
   const { writes, reads, throttled, created, conflictsWith429 } = spent;
   const leftOut = scenarios.filter(({ skipKind }) => skipKind === "no-objects").length;
@@ -26,6 +26,8 @@ export function spendingRemarks({ spent, scenarios }: Report): readonly Remark[]
       kind: "coverage",
       text: "a duplicate in flight gets 429. Two different keys at once do not, so that is no rate limit",
     });
+  if (shard && recipe?.source.kind === "direct" && recipe.source.maxObjects)
+    remarks.push({ kind: "coverage", text: `--max-objects applies to each of the ${shard.count} shards separately` });
   if (created?.length) remarks.push({ kind: "detail", text: `created: ${created.join(", ")}` });
   return remarks;
 }

@@ -8,6 +8,7 @@ import { resultOf } from "./failures/known-text.ts";
 import { limitText } from "./failures/told-causes.ts";
 import { findingsOf, stepsOf } from "./findings.ts";
 import { openBesideScorecard } from "./gaps/open-scenarios.ts";
+import { remarksOf } from "./remarks.ts";
 
 export const SUMMARY = "summary.json";
 
@@ -17,6 +18,7 @@ export function runSummaryOf(report: Report): RunSummary {
   const reasons = result === "pass" ? [] : reasonsOf(report);
   const open = notCovered(report);
   const untestedJobs = untestedJobsIn(report);
+  const notTested = notTestedIn(report);
   return summaryWith(result, {
     findings: findingsOf(report),
     questions,
@@ -25,6 +27,7 @@ export function runSummaryOf(report: Report): RunSummary {
     ...(report.since && { since: report.since }),
     ...(report.against && { against: report.against }),
     ...(open.length > 0 && { notCovered: [...open] }),
+    ...(notTested.length > 0 && { notTested }),
     ...(untestedJobs.length > 0 && { untestedJobs }),
     ...(report.routeList && { routeList: report.routeList }),
     ...(report.resume && { resume: report.resume }),
@@ -59,6 +62,15 @@ function questionOf({ number, question }: NumberedQuestion, report: Report): Run
     ...(likely && { likelyDefect: { sign: likely.sign, repair: likely.repair, steps: stepsOf(likely) } }),
     ...(accept && { accept }),
   };
+}
+
+/** The reason of each dash, and the remarks on what the run has checked only in part. */
+function notTestedIn(report: Report): string[] {
+  const ofCells = (report.routes ?? []).flatMap(({ route, cells = [] }) =>
+    cells.flatMap(({ state, reason }) => (state === "limit" && reason ? `${route}: ${reason}` : [])),
+  );
+  const remarks = remarksOf(report).filter(({ kind }) => kind === "unwatched" || kind === "partial");
+  return [...new Set([...remarks.map(({ text }) => text), ...ofCells])];
 }
 
 function reasonsOf(report: Report): readonly string[] {

@@ -103,6 +103,7 @@ function envelopeOf(reader: Reader): Envelope {
 export interface ContentHeader {
   readonly bodyBytes: number;
   readonly messageId: string;
+  readonly expires: boolean;
 }
 
 /** The message properties, in protocol order. The highest bit of the flags stands for the first property. */
@@ -135,7 +136,7 @@ export function contentHeaderOf(payload: Buffer): ContentHeader {
       if (property === "message-id") messageId = text;
     }
   }
-  return { bodyBytes, messageId };
+  return { bodyBytes, messageId, expires: isSet(flags, HIGHEST_BIT - PROPERTIES.indexOf("expiration")) };
 }
 
 function isSet(bits: number, bit: number): boolean {

@@ -23,12 +23,16 @@ interface Sent {
 const BOOKKEEPING = /^amq\.(gen-|rabbitmq\.reply-to)|^celeryev|\.pidbox/;
 /** Limit for tracked queues, because a service may declare a queue for each request. */
 const QUEUES_MAX = 1_000;
+/** Limit for the names in the note on expiring messages. */
+const EXPIRING_MAX = 6;
 
 export class SentMessages implements RestorableStore {
   readonly #purge: (queue: string) => Promise<void>;
   readonly #queues = new Set<string>();
   /** The exchanges and queues, as table names, whose messages the service itself consumes. */
   readonly #consumed = new Set<string>();
+  /** The exchanges and queues whose messages have a time to live. */
+  readonly #expiring = new Set<string>();
   /** The messages that were published since the last restore and are not acknowledged yet. */
   #open: Sent[] = [];
   /** Messages that a consumer held during a restore. A purge misses them, so they are removed when redelivered. */
@@ -38,6 +42,12 @@ export class SentMessages implements RestorableStore {
 
   constructor(purge: (queue: string) => Promise<void>) {
     this.#purge = purge;
+  }
+
+  /** A trial moves stored times, but not the broker's clock. */
+  get uncompared(): readonly string[] {
+    const names = [...this.#expiring].sort().join(", ");
+    return names === "" ? [] : [`no trial waited for the messages of ${names} to expire in RabbitMQ`];
   }
 
   async read(): Promise<StoreState> {
@@ -88,13 +98,16 @@ export class SentMessages implements RestorableStore {
     return ({ type, channel, payload }) => {
       const named = type === FRAME.method ? destinationOf(payload) : null;
       if (named?.exchange === "" && named.key !== "" && this.#queues.size < QUEUES_MAX) this.#queues.add(named.key);
+      if (named?.isPublished === false && payload.includes("x-message-ttl")) this.#noteExpiry(named);
       if (named?.isPublished && this.#tables !== null)
         byChannel.set(channel, { ...named, messageId: "", missingBytes: 0, body: [] });
       const coming = byChannel.get(channel);
       if (coming === undefined || type === FRAME.method) return;
-      if (type === FRAME.header)
-        ({ messageId: coming.messageId, bodyBytes: coming.missingBytes } = contentHeaderOf(payload));
-      else {
+      if (type === FRAME.header) {
+        const header = contentHeaderOf(payload);
+        [coming.messageId, coming.missingBytes] = [header.messageId, header.bodyBytes];
+        if (header.expires) this.#noteExpiry(coming);
+      } else {
         coming.body.push(payload);
         coming.missingBytes -= payload.length;
       }
@@ -102,6 +115,11 @@ export class SentMessages implements RestorableStore {
       byChannel.delete(channel);
       this.#add(coming, isOfWorker);
     };
+  }
+
+  #noteExpiry({ exchange, key }: Destination): void {
+    const name = exchange || key;
+    if (name !== "" && !BOOKKEEPING.test(name) && this.#expiring.size < EXPIRING_MAX) this.#expiring.add(name);
   }
 
   #forget(sent: Sent): void {

@@ -48,6 +48,7 @@ export async function openStores(
     await store.read();
   };
   const mocks = [running.dependencies?.mocks ?? [], running.processor?.mock ?? []].flat();
+  const messages = running.broker?.restorable();
   try {
     const urls = new Map<string, string>();
     for (const [name, url] of Object.entries(running.databases))
@@ -70,7 +71,7 @@ export async function openStores(
       await databases.read();
     }
     for (const mock of mocks) await add(mock.name, mock.restorable());
-    if (running.broker !== null) await add("RabbitMQ", running.broker.restorable());
+    if (messages !== undefined) await add("RabbitMQ", messages);
     const options = { ignored: target.file.tables?.ignore ?? [], owners, signal, logsWrites };
     folders.push(...folderStores(running, options), ...(await containerStores(running, options)));
     stores.push(...folders.map(({ store }) => store));
@@ -84,7 +85,8 @@ export async function openStores(
     servers,
     sqliteFiles: async () => (await Promise.all(folders.map((one) => one.sqliteFiles?.() ?? []))).flat(),
     get uncompared() {
-      return folders.flatMap((one) => one.uncompared?.() ?? []);
+      const ofBroker = typeof messages === "object" ? messages.uncompared : [];
+      return [...folders.flatMap((one) => one.uncompared?.() ?? []), ...ofBroker];
     },
     get unrestored() {
       return [
