@@ -47,11 +47,12 @@ export class Plays {
   }
 
   async begin(plan: TrialPlan, options: RestoreOptions = {}): Promise<Play> {
-    const { target, name, breaches, learnt } = this.#setting;
+    const { target, name, breaches, learnt, baselines } = this.#setting;
     const checkpoint = this.checkpointOf(plan.story);
     const restoring = { ...this.restoring, ...options };
     // A restart only clears in-memory state, which does not matter when no request is sent.
     if (plan.steps.length === 0) restoring.restarts = false;
+    await target.scheduled.begin(baselines.trials.length === 0);
     const from = performance.now();
     const base = await target.state.restore(checkpoint, restoring);
     if (restoring.restarts) {

@@ -123,6 +123,7 @@ export async function recordTest(
   tell = (text: string) => service.trialWatch?.tell(text),
 ): Promise<RecordedTest> {
   const { running, signal, secrets } = service;
+  await target.scheduled.begin(true);
   const [url] = running.urls;
   if (url === undefined || running.commands === undefined) throw new TestFailure("usage", "a journey needs `start`");
   const exchanges: (Exchanged & Work)[] = [];

@@ -121,6 +121,7 @@ export class Baselines {
     };
     const play = await plays.send(plan, work, options);
     await plays.lookBeforeJobs(play);
+    await target.scheduled.finish();
     if (options.waitsMs) await sleep(options.waitsMs, undefined, { signal: service.signal });
     await target.waits.settle(learnt.quietMs, options.isPatient ? POLL_MS_MAX : this.#jobPeriodMs);
     if (options.outlastsKeys) play.end.hasOutlastedKeys = true;

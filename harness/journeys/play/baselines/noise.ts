@@ -8,6 +8,7 @@ import type { MemberFacts } from "../../../model/run/route-facts.ts";
 import type { StateChange, StateDifference, Varying } from "../../../model/run/state-changes.ts";
 import { differencesBetween, isNumeric } from "../../../model/run/state-changes.ts";
 import { isListed } from "../../../model/run/writes.ts";
+import { UsualTimers } from "../background/usual-timers.ts";
 import { Doubts } from "../responses/doubts.ts";
 import { GuessedReplies } from "../responses/guessed-replies.ts";
 import { RivalWaits } from "../steps/rival-waits.ts";
@@ -41,6 +42,7 @@ export class Noise {
   /** For each route: the `rules` that its recorded request breaks by itself. Trials with that route leave them out. */
   readonly brokenRules = new Map<string, readonly string[]>();
   readonly rivalWaits = new RivalWaits();
+  readonly usualTimers = new UsualTimers();
   readonly doubts = new Doubts();
   readonly guesses = new GuessedReplies();
   /**

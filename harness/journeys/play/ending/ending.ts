@@ -2,6 +2,7 @@
 
 import type { TrialReview } from "../../../model/run/route-facts.ts";
 import type { StateDifference } from "../../../model/run/state-changes.ts";
+import type { PendingTimer } from "../../../service/hooks/scheduled-timers.ts";
 import type { Play } from "../play.ts";
 
 export interface Ending {
@@ -15,6 +16,10 @@ export interface Ending {
   readonly scheduled: string | undefined;
   /** Sends an idempotent request one last time, and returns whether that changed the stores. */
   repeat(): Promise<boolean>;
+  /** Reports a timer that the trial has caused, and could neither fire nor wait for. */
+  notePendingTimer(timer: PendingTimer): void;
+  /** Reports that a retry after `waitMs` would be missed, because the service does not show its timers. */
+  noteUnseenTimers(waitMs: number): void;
 }
 
 /** How much time to simulate so that a typical lease expires, a claimed idempotency key is freed, or a delayed job runs. */

@@ -1,5 +1,7 @@
 import { spawn } from "node:child_process";
 import { once } from "node:events";
+import { createServer } from "node:http";
+import type { AddressInfo } from "node:net";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import pg from "pg";
@@ -23,6 +25,11 @@ const LATE_WRITES = {
   scheduler: "void scheduler.wait(300).then(write)",
   signal: "(globalThis.kept = AbortSignal.timeout(300)).onabort = write",
   socket: "void (await pool.connect()).connection.stream.setTimeout(300, write)",
+  event: `void (await pool.connect()).connection.stream.setTimeout(300).once("timeout", write)`,
+  retry: `void request(process.env.SLOW + "busy", { dispatcher: new RetryAgent(new Agent()) }).then(write)`,
+  body: `void fetch(process.env.SLOW + "stall", { signal: AbortSignal.timeout(700) }).then((reply) => reply.text()).catch(write)`,
+  stream: `void get(process.env.SLOW + "stall", (reply) => reply.on("error", write).resume()).setTimeout(700, function () { this.destroy(); })`,
+  shared: `{ const signal = (globalThis.kept = AbortSignal.timeout(700)); await fetch(process.env.SLOW + "quick", { signal }); signal.onabort = write; }`,
   task: "{ const end = Date.now() + 500; const turn = () => (Date.now() < end ? setImmediate(turn) : write()); turn(); }",
   threads: `{ const next = (left) => pbkdf2("a", "b", 300, 32, "sha512", () => (left ? next(left - 1) : write())); next(1000); }`,
   thread: `pbkdf2("a", "b", 1e6, 32, "sha512", write)`,
@@ -59,6 +66,7 @@ import { createServer, get } from "node:http";
 import { scheduler, setInterval as every, setTimeout as sleep } from "node:timers/promises";
 import { Worker } from "node:worker_threads";
 import pg from ${JSON.stringify(import.meta.resolve("pg"))};
+import { Agent, request, RetryAgent } from ${JSON.stringify(import.meta.resolve("undici"))};
 const pool = new pg.Pool({ connectionString: process.env.DB }).on("error", () => {});
 await pool.query(${JSON.stringify(TABLES)});
 if (process.env.REDIS) {
@@ -94,7 +102,9 @@ async function withIdleService(
   const scripts = { start: "node server.mjs" };
   const directory = await temporaryFiles({ "server.mjs": SERVER, "package.json": JSON.stringify({ scripts }) });
   const env = { PORT: "${port}", DB: "${postgres}", npm_config_update_notifier: "false", ...given };
-  const file = { name: "late", start: { command, env, ready: "GET /", replicas: 1 }, journeys: { smoke: { command } } };
+  // Some services call a server of the test.
+  const start = { command, env, ready: "GET /", replicas: 1, sandbox: false };
+  const file = { name: "late", start, journeys: { smoke: { command } } };
   await using started = await StartedService.open(
     parseTarget({ ...file, ...more }, directory, (complaints) => new Failure("usage", JSON.stringify(complaints))),
     { directory: join(directory, "out"), signal: new AbortController().signal, progress: { step() {}, scenario() {} } },
@@ -130,8 +140,15 @@ function expectAwaited(command: string, env: object, paths: readonly string[]): 
 }
 
 test("a wait ends early below `npm start`, but never before a late write", async () => {
-  await using slow = await serving((_, respond) => sleep(1_000).then(() => respond({ connection: "close" })));
-  await expectAwaited("npm start", { SLOW: slow.url.href }, Object.keys(LATE_WRITES));
+  let busyCalls = 0;
+  await using slow = createServer(({ url }, response) => {
+    if (url === "/busy") response.writeHead(busyCalls++ === 0 ? 503 : 200).end();
+    else if (url === "/stall") response.write("a part");
+    else setTimeout(() => response.setHeader("connection", "close").end(), url === "/quick" ? 0 : 1_000);
+  }).listen(0, "127.0.0.1");
+  await once(slow, "listening");
+  const SLOW = `http://127.0.0.1:${(slow.address() as AddressInfo).port}/`;
+  await expectAwaited("npm start", { SLOW }, Object.keys(LATE_WRITES));
 }, 180_000);
 
 test.each(["delete from due", "select * from claim()"])("a row may become due for the poll `%s`", (POLL) =>

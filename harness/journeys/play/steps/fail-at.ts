@@ -15,12 +15,18 @@ import { watchClaims } from "./claim-watch.ts";
 import { Rival } from "./rival.ts";
 import { HOLD_MS } from "./rival-waits.ts";
 import { givesUpOnCall } from "./slow-provider.ts";
-import { actionOf, callsInDoubtOf, faultStepOf, OTHER_REPLICA, type StepOf } from "./step-choices.ts";
+import { actionOf, callsInDoubtOf, faultStepOf, mayBeRetried, OTHER_REPLICA, type StepOf } from "./step-choices.ts";
 
 /** How long to wait before killing a process, so that a response that it has already sent can reach the client. */
 const BEFORE_KILL_MS = 30;
 /** How long to wait after a disconnect, so that the server notices the closed connection. */
 const AFTER_DISCONNECT_MS = 50;
+
+/** A `performance.now()` value, and how many steps the gate had observed by then. */
+interface Moment {
+  readonly at: number;
+  readonly steps: number;
+}
 
 /** Sends a request, and injects the fault. Returns false if the request never reached the step to fail. */
 export async function failAt(play: Play, { member, fault, hasDuplicate }: StepOf<"fail">): Promise<boolean> {
@@ -46,6 +52,7 @@ export async function failAt(play: Play, { member, fault, hasDuplicate }: StepOf
   let isReached = false;
   let hit: Process = 0;
   let effectsBefore: number | undefined;
+  let failure: Moment | undefined;
   const effects = (): number => target.gate.observed.filter(({ isDurable }) => isDurable).length;
   const arm: Arm = (strike) => {
     const onHit: Breakpoint["onHit"] = async (process) => {
@@ -58,6 +65,7 @@ export async function failAt(play: Play, { member, fault, hasDuplicate }: StepOf
       noteCallsInDoubt(play, id, at);
       if (form === "timeout" && !(await givesUpOnCall(play, at, holdsMs))) play.end.hasOutwaitedProvider = true;
       if (form === "outage") target.gate.outage = { place: at.place, failed: 1 };
+      failure = { at: performance.now(), steps: target.gate.observed.length };
       return actionOf(fault);
     };
     breakpoint = new ArmedBreakpoint(play, { at, isAfter, onHit });
@@ -67,6 +75,7 @@ export async function failAt(play: Play, { member, fault, hasDuplicate }: StepOf
     await send();
     isReached = (await breakpoint?.untilHit()) ?? false;
     await rival.ended;
+    if (failure && mayBeRetried(fault) && !play.end.hasOutwaitedProvider) noteFailedCall(play, fault, failure);
     if (!hasDuplicate && !form && play.open.length > 0 && effects() === effectsBefore)
       play.stoppedAfter = effectsBefore;
     if (id === "kill" && !killsCommand) await target.restarts.beforeStart();
@@ -90,6 +99,17 @@ export async function failAt(play: Play, { member, fault, hasDuplicate }: StepOf
   if (isReached && form === "decline") await retryAfterDecline(play, member);
   if (isReached && form === "outage") await outlastJob(play, member, at.place);
   return isReached;
+}
+
+function noteFailedCall({ target, setting }: Play, { id, at }: HandlerFault, failure: Moment): void {
+  const usual = setting.baselines.trials[0]?.end.changes.filter(({ place }) => place === at.place) ?? [];
+  target.scheduled.failedCall = {
+    place: at.place,
+    isReplyLost: id === "reply-lost",
+    callsLeft: Math.max(0, usual.length - (at.statement?.nth ?? 1)),
+    at: failure.at,
+    steps: { atFault: failure.steps, atResponse: target.gate.observed.length },
+  };
 }
 
 function noteCallsInDoubt({ end, setting, trial }: Play, id: HandlerFault["id"], at: HandlerPoint): void {

@@ -43,6 +43,11 @@ export function callsInDoubtOf(id: HandlerFault["id"], at: HandlerPoint, begun: 
   return id === "reply-lost" ? [at.place] : [];
 }
 
+/** Whether the service may repeat the failed call later. A kill ends its timers, and an outage has its own waits. */
+export function mayBeRetried({ id, form, at, thenKills }: HandlerFault): boolean {
+  return at.kind === "call" && id !== "kill" && !thenKills && form !== "decline" && form !== "outage";
+}
+
 export function actionOf({ id, form }: HandlerFault): Action {
   if (form === "deadlock" || form === "decline" || form === "throttle") return form;
   if (form === "timeout") return "go";

@@ -2,7 +2,7 @@
 
 import contextlib
 
-from . import django_routes, drivers, orms, routers, schedulers, sqlite, timers
+from . import django_routes, drivers, orms, routers, scheduled_work, schedulers, sqlite, timers
 from .events import Events
 from .settings import SETTINGS
 
@@ -15,7 +15,9 @@ PATCHES = {
     "asyncio": timers.patch_asyncio,
     "asyncpg": drivers.patch_asyncpg,
     "django.urls.resolvers": django_routes.patch_django,
+    "eventlet": scheduled_work.hide,
     "flask.app": routers.patch_flask,
+    "gevent.monkey": scheduled_work.hide,
     "http.client": drivers.patch_http_client,
     "httpx": drivers.patch_httpx,
     "MySQLdb.connections": drivers.patch_mysql,
@@ -31,6 +33,7 @@ PATCHES = {
     "sqlite3.dbapi2": sqlite.patch_sqlite,
     "starlette.routing": routers.patch_starlette,
     "threading": timers.patch_threading,
+    "uvloop": scheduled_work.patch_uvloop,
 }
 
 
@@ -40,4 +43,6 @@ def start() -> None:
         open(SETTINGS["loaded"], "w").close()
         if "timers" in SETTINGS:
             timers.start()
+            if SETTINGS.get("hasClock"):
+                scheduled_work.start()
         Events().start()

@@ -23,6 +23,8 @@ if TYPE_CHECKING:
         newCalls: str
         # The folder for the sockets that wake timed jobs. Only replicas and workers have one.
         timers: str
+        # False if the user has set `IDEMPROOF_NO_CLOCK`.
+        hasClock: bool
         # The folder for the lists of routes. Only replicas have one.
         routes: str
         # The name of the replica or the worker.

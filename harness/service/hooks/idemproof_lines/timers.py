@@ -5,13 +5,16 @@ from __future__ import annotations
 import _thread
 import contextlib
 import functools
+import itertools
 import json
 import os
 import sys
 import time
-from typing import Any, Callable, Iterator
+from types import FrameType
+from typing import Any, Callable, Iterable, Iterator
 
 from .frames import path_in_project
+from .scheduled_work import patch_condition, patch_loop, waiting
 from .settings import SETTINGS
 
 # Sleeps of at least this length can be ended early. Trials wait for shorter ones in real time.
@@ -91,9 +94,9 @@ class Sleep:
 
     def __call__(self, seconds: Any) -> None:
         """Sleep as usual, unless a trial wakes the caller."""
-        loop = loop_of_caller(seconds)
-        for nap in loop.naps(seconds) if loop else [seconds]:
-            real_sleep(nap)
+        with naps_of(seconds, sys._getframe(1)) as naps:
+            for nap in naps:
+                real_sleep(nap)
 
 
 def start() -> None:
@@ -110,10 +113,11 @@ def patch_threading(module: Any) -> None:
 
     @functools.wraps(original)
     def wait(self: object, timeout: Any = None) -> bool:
-        loop = loop_of_caller(timeout)
-        return any(original(self, nap) for nap in (loop.naps(timeout) if loop else [timeout]))
+        with naps_of(timeout, sys._getframe(1)) as naps:
+            return any(original(self, nap) for nap in naps)
 
     module.Event.wait = wait
+    patch_condition(module)
 
 
 def patch_asyncio(module: Any) -> None:
@@ -122,18 +126,39 @@ def patch_asyncio(module: Any) -> None:
 
     @functools.wraps(original)
     async def sleep(delay: float, result: object = None, **options: object) -> object:
-        loop = loop_of_caller(delay)
-        for nap in loop.naps(delay) if loop else [delay]:
-            await original(nap, **options)
+        with naps_of(delay, sys._getframe(1)) as naps:
+            for nap in naps:
+                await original(nap, **options)
         return result
 
     module.sleep = sleep
+    patch_loop(module.BaseEventLoop)
 
 
-def loop_of_caller(seconds: float) -> Loop | None:
+@contextlib.contextmanager
+def naps_of(seconds: Any, caller: FrameType) -> Iterator[Iterable[Any]]:
+    """Split a sleep into naps if a trial may end it early."""
+    loop = loop_of_caller(seconds, caller)
+    with waiting(seconds, caller) as timer:
+        if timer is None:
+            yield loop.naps(seconds) if loop else [seconds]
+            return
+        timer.fire = timer.finish
+        naps = loop.naps(seconds) if loop else naps_until(timer.end)
+        yield itertools.takewhile(lambda _: not timer.is_over, naps)
+
+
+def naps_until(end: float) -> Iterator[float]:
+    """Yield at least one nap, and then further ones up to this value of `time.monotonic`."""
+    while True:
+        yield max(0, min(NAP_SECONDS, end - time.monotonic()))
+        if time.monotonic() >= end:
+            return
+
+
+def loop_of_caller(seconds: float, frame: FrameType) -> Loop | None:
     """Return the loop that calls sleep, or None if the sleep is short or comes from a library."""
     with contextlib.suppress(Exception):
-        frame = sys._getframe(2)
         path = "timers" in SETTINGS and seconds >= LONG_SECONDS and path_in_project(frame.f_code.co_filename)
         if path:
             name = f"{frame.f_code.co_name.replace('<module>', 'timer')} in {path}"

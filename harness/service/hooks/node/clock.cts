@@ -9,6 +9,7 @@ const { listen }: import("./job-list.cts").Exports = require("./job-list.cjs");
 const { callSites }: import("./origins.cts").Exports = require("./origins.cjs");
 const { after, safely }: import("./patch.cts").Exports = require("./patch.cjs");
 const work: import("./pending-work.cts").Exports = require("./pending-work.cjs");
+const { noteScheduled, serveSchedule }: import("./scheduled-work.cts").Exports = require("./scheduled-work.cjs");
 const { watchTimeReads }: import("./time-reads.cts").Exports = require("./time-reads.cjs");
 
 type Question = import("../clock-sockets.ts", { with: { "resolution-mode": "import" }}).Question;
@@ -25,14 +26,17 @@ interface Known {
   /** The lines that set the timer, and its delay. Undefined for a timer that starts no work. */
   readonly site: string | undefined;
   /** Set while the timer is brought forward. */
-  moved?: { readonly start: number; readonly ms: number };
+  readonly moved?: { readonly start: number; readonly ms: number };
 }
 
-/** These timers only close idle connections, or limit the wait for a reply. */
-const OF_CONNECTIONS = /^node:internal\/deps\/undici\/|\/node_modules\/(pg-pool|undici)\//;
+/** These timers only close idle connections, or limit the wait for a reply. undici's handlers also retry. */
+const OF_CONNECTIONS =
+  /^node:internal\/deps\/undici\/|\/node_modules\/(pg-pool\/|undici\/(?!lib\/(handler|interceptor)\/))/;
+/** Node.js sets timeouts on its own HTTP connections, to close them when they are idle. */
+const OF_HTTP = /^node:(_http_|https?$)/;
 const POLL_MS_MAX = 3_000;
 const NEVER_MS = 3_600_000;
-const FRAMES = 14;
+const FRAMES = 16;
 
 const known = new WeakMap<object, Known>();
 const pending = new Set<Timer>();
@@ -61,28 +65,56 @@ function startClock(): void {
     (_, timer) => known.has(timer as Timer) && pending.add(timer as Timer),
   );
   after(Socket.prototype, "setTimeout", ([, callback], _, socket) => {
-    const key = callback && Object.getOwnPropertySymbols(socket).find(({ description }) => description === "timeout");
-    if (key) track(Reflect.get(socket, key as symbol));
+    if (!callback && callers().some((one) => OF_HTTP.test(one.getFileName() ?? ""))) return;
+    const key = Object.getOwnPropertySymbols(socket).find(({ description }) => description === "timeout");
+    if (key) track(Reflect.get(socket, key));
   });
-  const deadlines = new WeakMap<object, NodeJS.Timeout>();
-  after(AbortSignal, "timeout", ([ms], signal) => {
-    const twin = setUnseen(() => undefined, Number(ms)).unref();
-    deadlines.set(signal as object, twin);
-    track(twin);
-  });
-  // The deadline of a call outlives that call, which shows in its connection.
-  after(globalThis, "fetch", ([, options]) => clearTimeout(deadlines.get((options as { signal: object })?.signal)));
+  watchDeadlines();
   listen(`${process.pid}.clock`, (socket) => {
     socket.on("data", (data) => safely(() => answer(JSON.parse(String(data)), (one) => socket.write(one))));
     socket.on("end", () => socket.end());
   });
+  serveSchedule({
+    pending: () => {
+      const now = probe.refresh()._idleStart;
+      return new Map(setTimers().map((timer) => [timer, leftMsOf(timer, now)]));
+    },
+    fire: (timer) => move(timer as Timer, 1),
+  });
 }
 
-function track(given: NodeJS.Timeout): void {
+/** The deadline of a call outlives that call. It matters only if other code listens to the same signal. */
+function watchDeadlines(): void {
+  const deadlines = new WeakMap<object, { readonly twin: Timer; isShared: boolean }>();
+  const share = (signal: unknown): void => {
+    const deadline = deadlines.get(signal as object);
+    if (deadline === undefined) return;
+    deadline.isShared = true;
+    pending.add(deadline.twin);
+  };
+  after(AbortSignal, "timeout", ([ms], signal) => {
+    const twin = setUnseen(() => undefined, Number(ms)).unref() as Timer;
+    deadlines.set(signal as object, { twin, isShared: false });
+    track(twin);
+  });
+  after(AbortSignal, "any", ([signals]) => Array.isArray(signals) && signals.forEach(share));
+  after(EventTarget.prototype, "addEventListener", (_given, _result, signal) => {
+    if (deadlines.has(signal) && !callers().some((one) => OF_CONNECTIONS.test(one.getFileName() ?? ""))) share(signal);
+  });
+  after(globalThis, "fetch", ([, options]) => {
+    const deadline = deadlines.get((options as { signal: object })?.signal);
+    if (deadline?.isShared === false) pending.delete(deadline.twin);
+  });
+}
+
+/** `callback` is given if the timer may start work of its own, as a deadline does not. */
+function track(given: NodeJS.Timeout, callback?: unknown): void {
   if (timeReads === undefined) return;
   const timer = given as Timer;
-  const site = siteOf(timer._idleTimeout);
+  const stack = callers();
+  const site = siteOf(stack, timer._idleTimeout);
   known.set(timer, { site });
+  if (callback && site !== undefined) noteScheduled(timer, timer._idleTimeout, callback, stack);
   if (pending.add(timer).size > pruneAt) pruneAt = 2 * setTimers().length + 100;
   if (site === undefined || timer._idleTimeout > POLL_MS_MAX) return;
   const run = timer._onTimeout;
@@ -98,12 +130,19 @@ function trackSleep(sleep: Promise<unknown>): void {
   sleep.then(end, end);
 }
 
-function siteOf(ms: number): string | undefined {
+/** The stack without this hook, and without the functions that only await it. */
+function callers(): readonly NodeJS.CallSite[] {
+  const isOfHook = (one: NodeJS.CallSite): boolean => one.getFileName()?.startsWith(__dirname) === true;
+  const stack = callSites(FRAMES).filter((one) => !isOfHook(one) && !one.isAsync());
+  return stack.slice(stack.findIndex((one) => one.getFileName()));
+}
+
+function siteOf(stack: readonly NodeJS.CallSite[], ms: number): string | undefined {
   const lines: string[] = [];
   let isFirst = true;
-  for (const one of callSites(FRAMES)) {
+  for (const one of stack) {
     const file = one.getFileName();
-    if (!file || file.startsWith(__dirname) || one.isAsync()) continue;
+    if (!file) continue;
     if (isFirst && OF_CONNECTIONS.test(file)) return undefined;
     isFirst = false;
     // Name the caller too, because several loops may share a `sleep` helper.
@@ -141,8 +180,7 @@ function whileIdle(timers: readonly Timer[], { skipMs = 0 }: Question): Answer {
   const all = timers.flatMap((timer) => {
     const own = known.get(timer);
     if (own?.site === undefined) return [];
-    const ms = own.moved?.start === timer._idleStart ? own.moved.ms : timer._idleTimeout;
-    return { timer, own, isPoll: polls.has(own.site), leftMs: Math.max(0, timer._idleStart + ms - now) };
+    return { timer, own, isPoll: polls.has(own.site), leftMs: leftMsOf(timer, now) };
   });
   const least = (values: readonly number[]): number => values.reduce((one, other) => Math.min(one, other), NEVER_MS);
   const ofPolls = all.filter(({ isPoll }) => isPoll);
@@ -153,16 +191,21 @@ function whileIdle(timers: readonly Timer[], { skipMs = 0 }: Question): Answer {
   // A poll never overtakes another timer, which may belong to its previous turn.
   const hasSkipped = skipMs > 0 && ofPolls.every(({ leftMs }) => Math.min(leftMs, skipMs) <= timerMs);
   const hasReadTime = timeReads?.(hasSkipped) ?? true;
-  if (hasSkipped) for (const { timer, own, leftMs } of ofPolls) move(timer, own, Math.max(1, leftMs - skipMs));
+  if (hasSkipped) for (const { timer, leftMs } of ofPolls) move(timer, Math.max(1, leftMs - skipMs));
   const periodMs = least(ofPolls.map(({ timer }) => timer._idleTimeout));
   return { isBusy: false, timerMs, pollMs, periodMs, hasSkipped, hasReadTime, peers: [...work.peers] };
 }
 
+function leftMsOf(timer: Timer, now: number): number {
+  const { moved } = known.get(timer) ?? {};
+  return Math.max(0, timer._idleStart + (moved?.start === timer._idleStart ? moved.ms : timer._idleTimeout) - now);
+}
+
 /** Lets Node.js fire the timer after `ms`, in its own context. Later turns keep their interval. */
-function move(timer: Timer, own: Known, ms: number): void {
+function move(timer: Timer, ms: number): void {
   const usualMs = timer._idleTimeout;
   timer._idleTimeout = ms;
-  own.moved = { start: timer.refresh()._idleStart, ms };
+  known.set(timer, { site: known.get(timer)?.site, moved: { start: timer.refresh()._idleStart, ms } });
   timer._idleTimeout = usualMs;
 }
 

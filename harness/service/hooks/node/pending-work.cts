@@ -1,5 +1,6 @@
 /** Tells whether this process works or awaits something, apart from its timers. When in doubt, it says yes. */
 const children: typeof import("node:child_process") = require("node:child_process");
+const channels: typeof import("node:diagnostics_channel") = require("node:diagnostics_channel");
 const fs: typeof import("node:fs") = require("node:fs");
 const { Socket }: typeof import("node:net") = require("node:net");
 const promised: typeof import("node:timers/promises") = require("node:timers/promises");
@@ -14,6 +15,10 @@ const nanosNow = process.hrtime.bigint;
 
 /** The connections that this process has opened, each with the bytes that it had read when it last sent something. */
 const connections = new Map<import("node:net").Socket, number>();
+/** The HTTP calls whose replies have not fully arrived. A timeout may end a stalled body, and start other work. */
+const calls = new Set<object>();
+/** Keeps the channels, because an unreferenced one can lose its subscribers. */
+const subscribed: object[] = [];
 /** The ports of all servers that this process has reached. 0 stands for a Unix socket. */
 const peers = new Set<number>();
 /** The open `stat` file of each thread. */
@@ -34,6 +39,7 @@ function watchWork(onSend: () => void): void {
       connections.set(socket, socket.bytesRead);
       onSend();
     });
+  watchCalls();
   process.on("worker", (worker) => {
     helpers += 1;
     worker.once("exit", () => (helpers -= 1));
@@ -53,8 +59,22 @@ function watchWork(onSend: () => void): void {
     if ((given.at(-1) as { ref?: boolean } | undefined)?.ref === false) helpers += 1;
   };
   after(promised, "setInterval", noteWait);
-  after(Object.getPrototypeOf(promised.scheduler), "wait", noteWait);
   after(Atomics, "waitAsync", () => (helpers += 1));
+}
+
+function watchCalls(): void {
+  const on = (
+    name: string,
+    listener: (message: { request: object; response: NodeJS.EventEmitter }) => unknown,
+  ): void => {
+    const channel = channels.channel(name);
+    channel.subscribe((message) => safely(() => listener(message as Parameters<typeof listener>[0])));
+    subscribed.push(channel);
+  };
+  on("undici:request:headers", ({ request }) => calls.add(request));
+  for (const end of ["trailers", "error"]) on(`undici:request:${end}`, ({ request }) => calls.delete(request));
+  // Despite its name, this channel reports the head of a response.
+  on("http.client.response.finish", ({ response }) => calls.add(response.once("close", () => calls.delete(response))));
 }
 
 function noteEndOfChild(): void {
@@ -70,6 +90,7 @@ function hasWork(knownTimers: number): boolean {
   // A message may be on its way in the channel to a parent process.
   if (helpers > 0 || nanosNow() < childrenEndAt || process.connected) return true;
   for (const [socket, bytes] of connections) if (!socket.destroyed && socket.bytesRead === bytes) return true;
+  for (const call of calls) if (!Reflect.get(call, "complete")) return true;
   const resources = process.getActiveResourcesInfo();
   if (resources.filter((name) => name === "Timeout").length > knownTimers) return true;
   return resources.some((name) => !PASSIVE.test(name));

@@ -21,8 +21,15 @@ function watchTimeReads(): (watches: boolean) => boolean {
   after(Object.getPrototypeOf(performance), "now", note);
   after(process.hrtime, "bigint", note);
   for (const method of ["hrtime", "uptime"]) after(process, method, note);
+  after(require("node:os"), "uptime", note);
+  const now: object = Reflect.get(globalThis, "Temporal")?.Now ?? {};
+  for (const method of Object.getOwnPropertyNames(now)) after(now, method, note);
   // Replace the class for good, because libraries compare it by identity.
   globalThis.Date = Date.prototype.constructor = new Proxy(Date, {
+    apply(original) {
+      safely(note);
+      return original();
+    },
     construct(original, values, target) {
       if (values.length === 0) safely(note);
       return Reflect.construct(original, values, target === Date ? original : target);

@@ -47,7 +47,7 @@ function keepTimers(): void {
         const timer = loop ? arm(loop, set, isOnce, (self) => callback.apply(self, values)) : set(callback);
         if (loop) Object.assign(loop.job, { everyMs: ms, mayOverlap: !isOnce && ms <= OVERLAPS_MS_MAX });
         else safely(() => noteTimer(callback as Callback, timer));
-        safely(() => track(timer));
+        safely(() => track(timer, DEADLINE.test(String(callback)) ? undefined : callback));
         return timer;
       });
   wrap(promised, "setTimeout", (original) => (ms, value, options) => {
@@ -62,6 +62,8 @@ function keepTimers(): void {
       (own as Promise<unknown>).then(() => timer?.ref(), reject);
     }).finally(() => clearTimeout(timer));
   });
+  const scheduler = Object.getPrototypeOf(promised.scheduler);
+  wrap(scheduler, "wait", () => (ms, options) => promised.setTimeout(ms as number, undefined, options as object));
 }
 
 function arm(loop: Loop, set: (run: unknown) => NodeJS.Timeout, isOnce: boolean, call: Callback): NodeJS.Timeout {
