@@ -55,6 +55,10 @@ export function mailAdviceFor(block: Block): readonly string[] {
   return block.kind === "address" && MAIL_PORTS.includes(block.port) ? [MAIL_ADVICE] : [];
 }
 
+export function moveBy({ name, value }: NonNullable<Blocked["variable"]>): string {
+  return `move it into the run's own folder, in start: env: { ${name}: ${JSON.stringify(value)} }`;
+}
+
 function whatHappened(block: Exclude<Block, { kind: "unreadable" }>, entry: string): string {
   switch (block.kind) {
     case "address":
@@ -78,8 +82,7 @@ function repairOf(block: Block, entry: string, variable: Blocked["variable"]): s
     return /\/(node_modules|site-packages)\//.test(block.path)
       ? `move that step to start.install, or copy the package too, in start: sandbox: { copy: [${JSON.stringify(entry)}] }`
       : "use a relative path, or one in ${scratch}. If a link or `..` leads there, name its folder in start.sandbox.copy.";
-  if (variable !== undefined)
-    return `move it into the run's own folder, in start: env: { ${variable.name}: ${JSON.stringify(variable.value)} }`;
+  if (variable !== undefined) return moveBy(variable);
   const isAddress = block.kind === "address" || block.kind === "socket";
   const example = isAddress
     ? (NAME_BY_PORT[block.kind === "address" ? block.port : 0] ?? ANY_NAME)

@@ -8,7 +8,7 @@ import { warn } from "../../core/warning.ts";
 import type { Target } from "../../model/target/target.ts";
 import { allowedBy } from "../../model/target/target-sandbox.ts";
 import { fixLine } from "../start/likely-fix.ts";
-import { type Explained, explained, mailAdviceFor } from "./block-texts.ts";
+import { type Explained, explained, mailAdviceFor, moveBy } from "./block-texts.ts";
 import { serviceDirectory } from "./copy-extent.ts";
 import { isWithin, pathFrom } from "./paths.ts";
 import { type Block, isAbsent, isLoopback, subjectOf } from "./policy.ts";
@@ -45,8 +45,11 @@ export function noteBlock(target: Target, block: Block, moment: Moment = "other"
   const explain = () => (explanation ??= explained(block, serviceDirectory(target), moment === "build"));
   known.set(key, { block, moment, explain });
   if (isAbsent(block) || realBlocksOf(target).length > SHOWN_MAX) return;
-  const advice = moment === "build" ? "It came from start.install." : WAYS_ON;
-  void explain().then(({ text }) => warn([text.split("\n")[0], advice, ...mailAdviceFor(block)].join(" ")));
+  void explain().then(({ text, variable }) => {
+    const advice =
+      moment === "build" ? "It came from start.install." : variable ? `You can ${moveBy(variable)}` : WAYS_ON;
+    warn([text.split("\n")[0], advice, ...mailAdviceFor(block)].join(" "));
+  });
 }
 
 /** Adds the sandbox's blocks to a failure of the service. They replace the fix that was guessed from the log. */
