@@ -63,7 +63,7 @@ async function initAndRun(words: readonly string[], options: Options): Promise<v
     ...(first.target.file.start && options.database !== undefined && { database: databaseOf(options, true) }),
   };
   const { runAndPrint } = await import("./run.ts");
-  await runAndPrint(parts, path, { ...choices, bail, json, allowHost, reportDir }, handOver.progress).catch(
+  await runAndPrint(parts, { ...choices, bail, json, allowHost, reportDir }, handOver.progress).catch(
     (error: unknown) => {
       if (error instanceof Failure && error.code === "not-ready") process.stderr.write(handOver.madeUpText);
       throw error;

@@ -19,7 +19,6 @@ import { addSizeOptions, folderPath, TARGET_HELP, upTo } from "./options/options
 import { addShardOptions } from "./options/shard.ts";
 import { addUrlOptions } from "./options/url-options.ts";
 import { showCost } from "./output/cost-line.ts";
-import { keylessNotice } from "./output/keyless-notice.ts";
 import { againCommandOf, knownNotice } from "./output/known-notice.ts";
 import { outlineText } from "./output/outline-text.ts";
 import { showVerdict } from "./output/verdict.ts";
@@ -78,7 +77,7 @@ export function runCommand(): Command {
     .option("--allow-host <host>", "allow requests to this remote host (repeatable)", several);
   return addUrlOptions(command).action(async (given: string | undefined, options: Options) => {
     const path = given ?? impliedTarget(options);
-    await runAndPrint(await partsAt(path, options), path, options);
+    await runAndPrint(await partsAt(path, options), options);
   });
 }
 
@@ -89,7 +88,6 @@ function impliedTarget(options: Options): string | undefined {
 
 export async function runAndPrint(
   parts: TargetParts,
-  path: string | undefined,
   options: Options,
   progress = progressOn(process.stderr),
 ): Promise<void> {
@@ -114,7 +112,6 @@ export async function runAndPrint(
       progress.end();
       if (options.updateRoutes) await updateRoutes(marked, whole, choices);
       const isNarrowed = Boolean(choices.only ?? choices.except);
-      const notice = whole.parts[0]?.judgement.result === "fail" ? keylessNotice(parts[0].target, path) : null;
       const isRateLimited = whole.report.routes?.some(({ doubts }) => doubts?.some((one) => one.isRateLimited));
       const ofLimit = isRateLimited && (await import("../init/rate-limit-notice.ts")).rateLimitNotice(parts[0].target);
       return showVerdict(whole, {
@@ -122,7 +119,7 @@ export async function runAndPrint(
         directory: resolve(options.reportDir),
         isNarrowed,
         again: againCommandOf(whole),
-        notice: [notice, ofLimit, knownNotice(parts[0], whole)].filter(Boolean).join("\n"),
+        notice: [ofLimit, knownNotice(parts[0], whole)].filter(Boolean).join("\n"),
         open: options.open,
       });
     },

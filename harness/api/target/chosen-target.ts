@@ -42,6 +42,7 @@ const WITH_URL = [
   "volatile",
   "contract",
   "effects",
+  "responsesOnly",
   "maxObjects",
 ] as const;
 

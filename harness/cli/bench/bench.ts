@@ -29,7 +29,6 @@ import { benchWithoutPass } from "../../load/bench/report/without-pass.ts";
 import { thresholdOf } from "../../load/bench/threshold.ts";
 import type { DescribedTarget, Target } from "../../model/target/target.ts";
 import { invariants } from "../../operations/judge/invariants/list.ts";
-import { withUsualContract } from "../options/traffic-options.ts";
 import { writeJobSummary } from "../output/job-summary.ts";
 import { addBenchOptions, argumentsAgain, type BenchArguments, volumeIn } from "./bench-arguments.ts";
 import { printBench, writeBench } from "./bench-reports.ts";
@@ -48,8 +47,7 @@ async function benchOnce(paths: readonly string[], options: BenchArguments): Pro
   const thresholds = (options.threshold ?? []).map(thresholdOf);
   checkCombination(paths, options);
   const files: TargetParts[] = [];
-  for (const path of paths.length > 0 ? paths : [undefined])
-    files.push(await partsAt(path, withUsualContract(options)));
+  for (const path of paths.length > 0 ? paths : [undefined]) files.push(await partsAt(path, options));
   const targets: readonly Target[] = targetsIn(files, options);
   const words = files.map(([{ source }]) => (source ? sourceArguments(source) : []));
   const remote = remoteLoadOf(targets, options);

@@ -27,6 +27,7 @@ const source = z.discriminatedUnion("kind", [
     outcome: z.array(z.string()),
     contract: z.string().nullable(),
     effects: z.string().optional(),
+    responsesOnly: z.literal(true).optional(),
     rateLimit: z.string().optional(),
     maxObjects: z.int().optional(),
     volatile: z.array(z.string()).optional(),
