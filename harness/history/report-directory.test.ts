@@ -4,7 +4,7 @@ import { mkdir, mkdtemp, readdir, readFile, rm, writeFile } from "node:fs/promis
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { emptyOf, ReportDirectory } from "./report-directory.ts";
+import { emptyOf, ReportDirectory, RUN_FILES } from "./report-directory.ts";
 
 let folder = "";
 beforeAll(async () => {
@@ -89,6 +89,25 @@ test("a path that is not a directory is a usage failure that names it", async ()
     code: "usage",
     message: expect.stringContaining("file cannot be used"),
   });
+});
+
+test.each(["junit.xml", "report.md", "report.html", "summary.json", "report.json", "progress.ndjson", "logs"])(
+  "the user's own %s in a report folder is not removed",
+  async (name) => {
+    const path = place(`with-${name}`);
+    await mkdir(path);
+    await writeFile(join(path, name), "precious");
+    await writeFile(join(path, "history.ndjson"), '{"type":"run","format":1}\n');
+    await expect(emptyOf(path, RUN_FILES)).rejects.toThrow(`Idemproof did not write its ${name},`);
+    expect((await readdir(path)).sort()).toEqual(["history.ndjson", name]);
+  },
+);
+
+test("the user's own file with the name of the claim file stays as it is", async () => {
+  await mkdir(place("novel"));
+  await writeFile(join(place("novel"), "writing"), "Chapter 1\n");
+  await expect(ReportDirectory.claim(place("novel"))).rejects.toThrow("did not write its writing");
+  expect(await readFile(join(place("novel"), "writing"), "utf8")).toBe("Chapter 1\n");
 });
 
 test("a folder of logs that no run wrote is not removed", async () => {

@@ -9,9 +9,10 @@
 
 import { randomUUID } from "node:crypto";
 import { type FileHandle, mkdir, open, readdir, readFile, rm, stat, writeFile } from "node:fs/promises";
-import { join, relative, resolve } from "node:path";
+import { extname, join, relative, resolve } from "node:path";
 import { Failure, messageOf } from "../core/fail.ts";
 import { RUN_MARKS } from "../core/run-marks.ts";
+import { checkAreOurs, isOurs } from "./own-reports.ts";
 import { removedAtEnd } from "./removed-at-end.ts";
 
 const CLAIM_FILE = RUN_MARKS.claim;
@@ -32,6 +33,7 @@ export class ReportDirectory implements AsyncDisposable {
     try {
       // Use an absolute path. With a relative one, `mkdir` never returns if the working directory was deleted.
       await mkdir(resolve(path), { recursive: true });
+      checkAreOurs(path, [CLAIM_FILE]);
       for (let count = 0; count < TRIES_MAX; count += 1) {
         const owner = await ownerAfter(join(path, CLAIM_FILE), await ownLine());
         if (owner === "file-gone") continue;
@@ -75,26 +77,31 @@ export const RUN_FILES = [
   "logs",
 ];
 
-/** Removes what an earlier run wrote. */
+/** Removes what an earlier run wrote. Throws before it removes anything, if the user has a file of such a name. */
 export async function emptyOf(directory: string, names: readonly string[]): Promise<void> {
   try {
     await mkdir(directory, { recursive: true });
     if (names.includes("logs") && !(await areLogsOurs(directory))) {
       throw new Error('it contains a folder "logs" that no run wrote, and a run would remove it');
     }
-    for (const name of names) await rm(join(directory, name), { recursive: true, force: true });
+    checkAreOurs(directory, names.includes(RUN_MARKS.history) ? [...names, RUN_MARKS.progress] : names);
+    // The reverse order removes a file without a mark before the files that show it as ours. Only the names without an
+    // extension are folders.
+    for (const name of names.toReversed())
+      await rm(join(directory, name), { recursive: extname(name) === "", force: true });
   } catch (error) {
     throw unusable(directory, error);
   }
 }
 
 /**
- * Whether the `logs` folder is safe to remove. The first release wrote no marker file, so a history next to the folder
- * also counts.
+ * Whether the `logs` folder is safe to remove. The first release wrote no marker file, so a history and its report beside
+ * the folder also count.
  */
 async function areLogsOurs(directory: string): Promise<boolean> {
   const found = await readdir(join(directory, "logs")).catch((): string[] => []);
-  return found.length === 0 || found.includes(LOGS_MARK) || (await readdir(directory)).includes("history.ndjson");
+  const isOfFirstRelease = [RUN_MARKS.history, "report.json"].every((name) => isOurs(directory, name));
+  return found.length === 0 || found.includes(LOGS_MARK) || isOfFirstRelease;
 }
 
 /** A line of the claim file: `pid startTime since id`. */

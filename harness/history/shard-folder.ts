@@ -1,8 +1,10 @@
 /** Manages a shard's report folder: its `shard.json`, and the results of earlier executions of the same shard. */
-import { mkdir, readFile, rename, rm, writeFile } from "node:fs/promises";
+import { mkdir, readFile, rename, rm } from "node:fs/promises";
 import { basename, dirname, join } from "node:path";
 import { Failure, messageOf } from "../core/fail.ts";
+import { replaceFiles } from "../core/replace-files.ts";
 import { differencesBetween, type ShardMark, shardMarkSchema } from "../model/run/shard.ts";
+import { checkAreOurs } from "./own-reports.ts";
 
 export const SHARD_FILE = "shard.json";
 /** The subfolder that keeps the results of this shard's earlier executions, each under its id. */
@@ -14,6 +16,7 @@ export const EARLIER_STARTS = "earlier-starts";
  */
 export async function markShard(directory: string, mark: ShardMark, files: readonly string[]): Promise<void> {
   try {
+    checkAreOurs(directory, [...files, SHARD_FILE]);
     const before = await readMark(directory).catch(() => null);
     if (before !== null && differencesBetween(before, mark).length === 0) await moveAside(directory, before, files);
     else await unmarkShard(directory);
@@ -22,7 +25,7 @@ export async function markShard(directory: string, mark: ShardMark, files: reado
     for (const name of files.filter((one) => basename(one) !== "logs")) {
       await rm(join(directory, name), { recursive: true, force: true });
     }
-    await writeMark(directory, mark);
+    replaceFiles([{ path: join(directory, SHARD_FILE), content: `${JSON.stringify(mark, null, 2)}\n` }]);
   } catch (error) {
     const message = `the report directory ${directory} cannot be used (${messageOf(error)})`;
     throw new Failure("usage", message, { cause: error });
@@ -48,11 +51,4 @@ async function moveAside(directory: string, { shard }: ShardMark, files: readonl
       if (error.code !== "ENOENT") throw error;
     });
   }
-}
-
-/** Writes atomically, so a killed process leaves the whole file or no file. */
-async function writeMark(directory: string, mark: ShardMark): Promise<void> {
-  const path = join(directory, SHARD_FILE);
-  await writeFile(`${path}.new`, `${JSON.stringify(mark, null, 2)}\n`);
-  await rename(`${path}.new`, path);
 }

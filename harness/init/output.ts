@@ -1,8 +1,9 @@
 /** The file that `init` writes. It overwrites only the partial file that it was given, or an unedited draft. */
-import { mkdir, readFile, stat, writeFile } from "node:fs/promises";
-import { dirname, resolve } from "node:path";
+import { readFile, stat } from "node:fs/promises";
+import { resolve } from "node:path";
 import { ownCommand } from "../api/own-command.ts";
-import { Failure, messageOf } from "../core/fail.ts";
+import { Failure } from "../core/fail.ts";
+import { replaceFiles } from "../core/replace-files.ts";
 import { shellWord } from "../core/shell-word.ts";
 import { withoutEnvironment } from "../model/target/secrets.ts";
 import { NEW_VARIABLES } from "./draft-marks.ts";
@@ -56,14 +57,9 @@ export class Output {
   }
 
   async save(text: string): Promise<void> {
-    try {
-      await mkdir(dirname(resolve(this.path)), { recursive: true });
-      await writeFile(this.path, text, { flag: this.#exists ? "w" : "wx" });
-      this.#exists = true;
-    } catch (error) {
-      const message = `${this.path} cannot be written (${messageOf(error)}): name another file with --output`;
-      throw new Failure("usage", message, { cause: error });
-    }
+    const advice = "name another file with --output";
+    replaceFiles([{ path: this.path, content: text, mustBeNew: !this.#exists, advice }]);
+    this.#exists = true;
   }
 
   /**

@@ -1,8 +1,9 @@
 /** Offers to add lines to `.gitignore`, and to write a GitHub Actions workflow. `--yes` alone accepts neither offer. */
 
 import { existsSync } from "node:fs";
-import { appendFile, readFile } from "node:fs/promises";
+import { readFile } from "node:fs/promises";
 import { join } from "node:path";
+import { replaceFiles } from "../core/replace-files.ts";
 import { holdsOnlyRuns } from "../service/own-files.ts";
 import type { Dialog } from "./dialog.ts";
 import { CiProject } from "./workflow/ci-project.ts";
@@ -31,7 +32,9 @@ export async function repositoryNotes(
     (one) => !folders.some((folder) => one.replace(/^\//, "").startsWith(`${folder}/`)),
   );
   if (missing.length > 0 && (isWanted || (await dialog.confirm(`Add ${missing.join(" and ")} to .gitignore?`)))) {
-    await appendFile(".gitignore", `${/[^\n]$/.test(texts[0] ?? "") ? "\n" : ""}${missing.join("\n")}\n`);
+    const old = existsSync(".gitignore") ? await readFile(".gitignore") : Buffer.alloc(0);
+    const added = `${/[^\n]$/.test(texts[0] ?? "") ? "\n" : ""}${missing.join("\n")}\n`;
+    replaceFiles([{ path: ".gitignore", content: Buffer.concat([old, Buffer.from(added)]) }]);
     notes.push(`added ${missing.join(" and ")} to .gitignore`);
   } else if (missing.length > 0) notes.push(`for .gitignore: ${missing.join(" ")}`);
   const path = workflowPath(project);

@@ -1,9 +1,10 @@
 /** Writes the user's answers to the findings of a run into the target file, its snapshot, or its known failures. */
 
 import { existsSync } from "node:fs";
-import { readFile, writeFile } from "node:fs/promises";
+import { readFile } from "node:fs/promises";
 import { dirname, join } from "node:path";
-import { Failure, messageOf } from "../../core/fail.ts";
+import { Failure } from "../../core/fail.ts";
+import { replaceFiles } from "../../core/replace-files.ts";
 import type { Answer, NumberedFinding } from "../../report/numbered.ts";
 import { reportsIn } from "../../report/parts/report-parts.ts";
 import type { Report } from "../../report/report.ts";
@@ -73,7 +74,10 @@ export async function accept(report: Report, path: string, decisions: readonly D
       "usage",
       `a later answer would replace \`${undone.answer.line}\`, so nothing was accepted. Give only one of the two`,
     );
-  return (await Promise.all([...drafts].map(([file, bytes]) => write(file, bytes)))).flat();
+  const edits = await Promise.all([...drafts].map(([file, content]) => editOf(file, content)));
+  const changed = edits.filter(({ removed, added }) => removed.length + added.length > 0);
+  replaceFiles(changed);
+  return changed.map(({ path: file, removed, added }) => ({ path: shownPath(file), removed, added }));
 }
 
 async function addSetting(drafts: Drafts, { path }: FoundTarget, line: string, comment?: string): Promise<void> {
@@ -90,15 +94,10 @@ async function textOf(drafts: Drafts, path: string): Promise<string | undefined>
   return bytes && decoded(bytes);
 }
 
-async function write(path: string, bytes: Buffer): Promise<Change | []> {
+async function editOf(path: string, content: Buffer): Promise<Change & { readonly content: Buffer }> {
   const linesOf = (text = ""): readonly string[] => text.split(/[\r\n]+/).map((line) => line.replace(/,$/, ""));
-  const [before, after] = [linesOf(await textOf(new Map(), path)), linesOf(decoded(bytes))];
-  const [removed, added] = [surplusOf(before, after), surplusOf(after, before)];
-  if (added.length + removed.length === 0) return [];
-  await writeFile(path, bytes).catch((error: unknown) => {
-    throw new Failure("usage", `${path}: the file cannot be written (${messageOf(error)})`, { cause: error });
-  });
-  return { path: shownPath(path), removed, added };
+  const [before, after] = [linesOf(await textOf(new Map(), path)), linesOf(decoded(content))];
+  return { path, content, removed: surplusOf(before, after), added: surplusOf(after, before) };
 }
 
 /** `lines` minus `others`. Each of the `others` removes only one line, because two settings may have equal lines. */

@@ -5,11 +5,12 @@
 
 import { randomUUID } from "node:crypto";
 import { constants } from "node:fs";
-import { copyFile, mkdir, readdir, readFile, rename, rm, writeFile } from "node:fs/promises";
+import { copyFile, mkdir, readdir, readFile, rm } from "node:fs/promises";
 import { join, resolve } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { z } from "zod";
 import { Failure, messageOf } from "../../core/fail.ts";
+import { type NewContent, replaceFiles } from "../../core/replace-files.ts";
 import { warn } from "../../core/warning.ts";
 import { ReportDirectory } from "../../history/report-directory.ts";
 import type { Excerpt } from "../../report/failures/excerpt.ts";
@@ -92,7 +93,7 @@ async function keep(report: Report, reports: string, excerpts: readonly Excerpt[
   const joined = causes.flatMap(({ others }) => others.filter(({ route }) => route)).map(causeOf);
   const isReplaced = (old: OpenFailure) => joined.includes(old.cause ?? "") || found.some((one) => replaces(one, old));
   const failures = [...found, ...before.filter((old) => !isReplaced(old))];
-  await writeList(directory, failures);
+  replaceFiles([listFile(directory, failures)]);
   // Deletes the evidence that no entry refers to any more. Otherwise the folder would grow with every run.
   const replaced = before.filter((one) => failures.every((other) => other.run !== one.run));
   await Promise.all(replaced.map((one) => rm(join(directory, one.run), { recursive: true, force: true })));
@@ -125,8 +126,8 @@ export async function closeFailure(directory: string, failure: OpenFailure): Pro
   const { violation, run } = failure;
   await using _ = await lock(directory);
   const left = (await listIn(directory)).filter((one) => one.violation !== violation || one.run !== run);
-  await writeList(directory, [...(await listIn(directory, FIXED_LIST)), failure], FIXED_LIST);
-  await writeList(directory, left);
+  const fixed = [...(await listIn(directory, FIXED_LIST)), failure];
+  replaceFiles([listFile(directory, fixed, FIXED_LIST), listFile(directory, left)]);
 }
 
 /** The failures of this report that `again` has found fixed since. */
@@ -161,11 +162,8 @@ async function listIn(directory: string, name = LIST): Promise<readonly OpenFail
   }
 }
 
-/** Writes atomically, because another run may read the list at the same moment. */
-async function writeList(directory: string, failures: readonly OpenFailure[], name = LIST): Promise<void> {
-  const draft = join(directory, `${name}.${process.pid}`);
-  await writeFile(draft, `${JSON.stringify(failures, null, 2)}\n`);
-  await rename(draft, join(directory, name));
+function listFile(directory: string, failures: readonly OpenFailure[], name = LIST): NewContent {
+  return { path: join(directory, name), content: `${JSON.stringify(failures, null, 2)}\n` };
 }
 
 /** Replaces unsafe characters, because the name of a target may contain anything. */

@@ -1,10 +1,11 @@
 /** `idemproof known --save`: writes the failures of a run beside its target file, and names them in that file. */
 
 import { existsSync } from "node:fs";
-import { readFile, writeFile } from "node:fs/promises";
+import { readFile } from "node:fs/promises";
 import { join } from "node:path";
 import { counted } from "../../core/counted.ts";
-import { Failure, messageOf } from "../../core/fail.ts";
+import { Failure } from "../../core/fail.ts";
+import { type NewContent, replaceFiles } from "../../core/replace-files.ts";
 import { acceptableReasons, comparedWith } from "../../report/known.ts";
 import { type KnownFailure, type KnownFile, knownFileText } from "../../report/known-file.ts";
 import type { Report } from "../../report/report.ts";
@@ -32,7 +33,8 @@ export async function saveKnown(reports: readonly Report[]): Promise<readonly st
   const { file, fixed, untested } = updatedKnown(old, reports, others);
   const isNeeded = old !== undefined || target.file.known !== undefined || file.failures.length > 0;
   if (!isNeeded) return ["the run has no open failure, so nothing was saved"];
-  await write(path, knownFileText(file));
+  const withKey = target.file.known === undefined ? [await withKnownKey(target)] : [];
+  replaceFiles([{ path, content: knownFileText(file) }, ...withKey]);
   // Count as the reports do. One failure may need an entry for each of its routes and trials.
   const causes = reports.flatMap(toldCauses).filter(({ isAdvice }) => !isAdvice);
   return [
@@ -40,7 +42,7 @@ export async function saveKnown(reports: readonly Report[]): Promise<readonly st
     ...new Set(untested.map((one) => `kept, because the run did not test it: ${nameOf(one)}`)),
     ...new Set(fixed.map((one) => `removed, because it is fixed: ${nameOf(one)}`)),
     `wrote ${counted(causes.length, "known failure")} to ${path}${untested.length > 0 ? ", beside the entries that were kept" : ""}`,
-    ...(target.file.known === undefined ? [await addKey(target)] : []),
+    ...withKey.map((one) => `added \`known: ${KNOWN_FILE}\` to ${one.path}. Commit both files`),
     ...undecidedLines(reports, [file, ...others]),
   ];
 }
@@ -65,21 +67,13 @@ async function targetOf(reports: readonly Report[]): Promise<FoundTarget> {
   );
 }
 
-async function addKey({ path }: FoundTarget): Promise<string> {
-  const bytes = withSetting(await readFile(path), `known: ${KNOWN_FILE}`, KNOWN_KEY_COMMENT);
-  if (bytes === undefined)
-    throw new Failure(
-      "usage",
-      `${path}: wrote ${KNOWN_FILE}, but cannot edit this file. Add \`known: ${KNOWN_FILE}\` to it`,
-    );
-  await write(path, bytes);
-  return `added \`known: ${KNOWN_FILE}\` to ${path}. Commit both files`;
-}
-
-async function write(path: string, content: string | Buffer): Promise<void> {
-  await writeFile(path, content).catch((error: unknown) => {
-    throw new Failure("usage", `${path}: the file cannot be written (${messageOf(error)})`, { cause: error });
-  });
+async function withKnownKey({ path }: FoundTarget): Promise<NewContent> {
+  const content = withSetting(await readFile(path), `known: ${KNOWN_FILE}`, KNOWN_KEY_COMMENT);
+  if (content !== undefined) return { path, content };
+  throw new Failure(
+    "usage",
+    `${path}: cannot edit this file safely, so nothing was saved. Add \`known: ${KNOWN_FILE}\` to it, and save again`,
+  );
 }
 
 function undecidedLines(reports: readonly Report[], files: readonly KnownFile[]): readonly string[] {

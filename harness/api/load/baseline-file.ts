@@ -6,7 +6,7 @@ import { comparedLoad } from "../../load/baseline/compared-load.ts";
 import type { Baseline } from "../../load/report/load-baseline.ts";
 import { loadSchema } from "../../load/report/load-report.ts";
 import { decoded, REPORT_BYTES_MAX } from "../reports/report-file.ts";
-import { writeReportFiles } from "../reports/save-reports.ts";
+import { writeReportFiles } from "../reports/report-files.ts";
 import { shownPath } from "../reports/shown-path.ts";
 
 const COPY = "load-baseline.json";

@@ -6,7 +6,8 @@ import { warn } from "../../core/warning.ts";
 import { loadMarkdown } from "../../load/report/load-markdown.ts";
 import { type LoadReport, loadSchema } from "../../load/report/load-report.ts";
 import { WINDOWS_FOLDER } from "../../load/traffic/windows.ts";
-import { PAGE, saveReports, writeReportFiles } from "../reports/save-reports.ts";
+import { writeReportFiles } from "../reports/report-files.ts";
+import { PAGE, saveReports } from "../reports/save-reports.ts";
 import { storedRun } from "../stored-run.ts";
 
 /** A load deletes these first, so that no result of an earlier load remains. */
@@ -17,10 +18,11 @@ export function loadJson(report: LoadReport): string {
 }
 
 export async function saveLoad(report: LoadReport, directory: string): Promise<void> {
-  await writeReportFiles(directory, { "load.json": loadJson(report), "load.md": loadMarkdown(report) });
-  // The figures are saved first, in case rendering the page fails.
-  const { loadPage } = await pageCode();
-  await writeReportFiles(directory, { "load.html": loadPage(report) });
+  await writeReportFiles(directory, {
+    "load.json": () => loadJson(report),
+    "load.md": () => loadMarkdown(report),
+    "load.html": async () => (await pageCode()).loadPage(report),
+  });
 }
 
 /** Loads the code of the HTML page. A load calls this before its traffic, because little time is left after Ctrl-C. */

@@ -33,7 +33,7 @@ export async function mergeRuns(shards: FoundShards, choices: MergeChoices, obse
     progress.step("judging");
     const one = await mergePart(shards, part, plan, { directory, progress });
     onJudged(one);
-    await saveReportsWith(one.report, directory, htmlReport(one.report, one.excerpts));
+    await saveReportsWith(one.report, directory, () => htmlReport(one.report, one.excerpts));
     await onSaved(one);
   };
   return await runParts({ parts: plan.parts, directory: output.path, run }, observer);

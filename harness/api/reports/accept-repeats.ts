@@ -20,7 +20,7 @@ import { textIn } from "../../target-file/text/file-text.ts";
 import { updatedSnapshot } from "../../target-file/updated-snapshot.ts";
 import type { StoredRun } from "../stored-run.ts";
 import { type FoundTarget, targetOfReport } from "../target/target-of-report.ts";
-import { logsIn, routeGroupsOf, seenRouteOf, writeSnapshot } from "./save-snapshots.ts";
+import { logsIn, routeGroupsOf, seenRouteOf, writeSnapshots } from "./save-snapshots.ts";
 import { shownPath } from "./shown-path.ts";
 
 type Ways = readonly [RouteGroup, ...RouteGroup[]];
@@ -40,6 +40,7 @@ interface Accepted {
 export async function acceptRepeats({ report, judgement }: StoredRun, which: "plain" | "all"): Promise<Accepted> {
   const journeys = grouped(judgement ? routeGroupsOf(judgement) : [], ({ facts }) => facts.journey);
   const results: Accepted[] = [];
+  const drafts = new Map<string, string>();
   for (const groups of [...journeys.values()].filter(isAsked)) {
     const target = await targetOfReport(report);
     if (target === undefined)
@@ -47,8 +48,9 @@ export async function acceptRepeats({ report, judgement }: StoredRun, which: "pl
         "usage",
         `found no target file for ${report.target}, so no repeat was accepted. Run this command in the folder in which the run was started`,
       );
-    results.push(await acceptIn(await snapshotPathOf(target, groups[0]), groups, which));
+    results.push(acceptIn(drafts, await snapshotPathOf(target, groups[0]), groups, which));
   }
+  writeSnapshots(drafts);
   return { groups: results.flatMap(({ groups }) => groups), lines: results.flatMap(({ lines }) => lines) };
 }
 
@@ -81,8 +83,8 @@ export async function snapshotPathOf({ path, directory }: FoundTarget, { facts: 
   return resolve(directory, snapshotNameOf(journey, { snapshot: typeof given === "string" ? given : snapshot?.name }));
 }
 
-async function acceptIn(path: string, groups: Ways, which: "plain" | "all"): Promise<Accepted> {
-  const old = readSnapshot(path);
+function acceptIn(drafts: Map<string, string>, path: string, groups: Ways, which: "plain" | "all"): Accepted {
+  const old = drafts.get(path) ?? readSnapshot(path);
   const routes = [...grouped(groups, ({ facts }) => plainRoute(facts.route))];
   const asked = routes.filter(([, ways]) => isAsked(ways));
   const isWanted = (ways: Ways): boolean =>
@@ -95,7 +97,7 @@ async function acceptIn(path: string, groups: Ways, which: "plain" | "all"): Pro
   // When creating a snapshot file, list the log tables (such as an audit log) under `logs`. Without that list, later
   // runs would tolerate duplicate rows in every table that looks like a log.
   const text = updatedSnapshot(old, seen, false, old === undefined ? logsIn(groups) : undefined);
-  if (text !== old) await writeSnapshot(path, text);
+  if (text !== old) drafts.set(path, text);
   const { accepted = {}, answers } = parseSnapshot(text);
   const whyOpen = (line: string, ways: Ways): string => {
     if (valueFor(line, answers)) return "it has an answer by now, which needs a new run";

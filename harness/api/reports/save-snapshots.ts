@@ -2,11 +2,10 @@
  * Writes the observed behaviour of each route into its journey's snapshot file. Used by `init` and `--update-routes`.
  */
 
-import { mkdir, writeFile } from "node:fs/promises";
-import { dirname, resolve } from "node:path";
+import { resolve } from "node:path";
 import { counted } from "../../core/counted.ts";
-import { Failure, messageOf } from "../../core/fail.ts";
 import { grouped } from "../../core/grouped.ts";
+import { type NewContent, replaceFiles } from "../../core/replace-files.ts";
 import { routeQuestions } from "../../journeys/judge/repeat-question.ts";
 import { rolesIn } from "../../journeys/judge/route-roles.ts";
 import type { Judgement } from "../../model/judging/judgement.ts";
@@ -40,6 +39,7 @@ export async function saveSnapshots(
   routeList?: RouteList,
 ): Promise<readonly string[]> {
   const lines: string[] = [];
+  const drafts = new Map<string, string>();
   for (const [name, journey] of Object.entries<JourneyFile>(file.journeys ?? {})) {
     const path = resolve(directory, snapshotNameOf(name, journey));
     const own = groups.filter(({ facts }) => facts.journey === name);
@@ -50,7 +50,7 @@ export async function saveSnapshots(
       lines.push(`${shownPath(path)} was not filled, because the run ended early: run with --update-routes`);
       continue;
     }
-    const old = snapshotTextAt(path);
+    const old = drafts.get(path) ?? snapshotTextAt(path);
     // Adds `logs` to an existing snapshot only after a run of all routes. A subset would miss some log tables.
     const isWhole = own.length > 0 && (extent !== "some" || isFirst);
     const logs = isWhole && journey.logs === undefined ? logsIn(own) : undefined;
@@ -64,7 +64,7 @@ export async function saveSnapshots(
     const withGaps = acceptsUnreplayed ? withUnreplayed(updated, gaps, isComplete) : updated;
     const list = routeList?.journey === name ? routeList : undefined;
     const text = list ? withUnreached(withGaps, list) : withGaps;
-    if (text !== old) await writeSnapshot(path, text);
+    if (text !== old) drafts.set(path, text);
     const { length } = seen.filter(({ effects }) => effects.length > 0);
     const unsafe = new Set(own.flatMap(({ facts }) => (facts.wasSafe ? facts.route : [])));
     const asked = new Set(own.flatMap(({ facts }) => (facts.savedRepeat ? facts.route : [])));
@@ -89,6 +89,7 @@ export async function saveSnapshots(
       ),
     );
   }
+  writeSnapshots(drafts);
   return lines;
 }
 
@@ -137,12 +138,8 @@ export function seenRouteOf(line: string, ways: readonly [RouteGroup, ...RouteGr
   };
 }
 
-export async function writeSnapshot(path: string, text: string): Promise<void> {
-  try {
-    await mkdir(dirname(path), { recursive: true });
-    await writeFile(path, text);
-  } catch (error) {
-    const fix = "name another file in `snapshot` of the journey";
-    throw new Failure("usage", `${shownPath(path)} cannot be written (${messageOf(error)}): ${fix}`, { cause: error });
-  }
+/** `drafts` has the new text of each snapshot, by its path. */
+export function writeSnapshots(drafts: ReadonlyMap<string, string>): void {
+  const advice = "name another file in `snapshot` of the journey";
+  replaceFiles([...drafts].map(([path, content]): NewContent => ({ path, content, advice })));
 }

@@ -79,7 +79,7 @@ export async function pageOfWhole({ report, parts }: WholeRun): Promise<string> 
  */
 export async function saveWhole(whole: WholeRun, directory: string): Promise<void> {
   if (whole.report.whole === undefined) return;
-  await saveReportsWith(whole.report, directory, await pageOfWhole(whole), jsonOfParts(whole)[0]);
+  await saveReportsWith(whole.report, directory, () => pageOfWhole(whole), jsonOfParts(whole)[0]);
 }
 
 /** Returns the text of each part's report.json. The first also includes the combined result of all parts. */

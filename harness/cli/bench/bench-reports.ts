@@ -1,6 +1,6 @@
 /** Prints the result of a bench, and writes its report files. */
 
-import { writeReportFiles } from "../../api/reports/save-reports.ts";
+import { writeReportFiles } from "../../api/reports/report-files.ts";
 import { shownPath } from "../../api/reports/shown-path.ts";
 import { hasColor } from "../../api/terminal/color.ts";
 import { isVerbose } from "../../api/terminal/verbose.ts";
@@ -22,12 +22,12 @@ export function printBench(report: BenchReport, asJson: boolean, directory: stri
 export async function writeBench(report: BenchReport, directory: string): Promise<void> {
   const named = withOwnNames(report);
   await writeReportFiles(directory, {
-    "bench.json": jsonOf(report),
-    "bench.html": benchPage(report),
-    "bench.md": benchMarkdown(report),
-    "percentiles.svg": percentilesPlot(named),
-    "differences.svg": differencesPlot(named),
-    "storage.svg": storagePlot(named),
+    "bench.json": () => jsonOf(report),
+    "bench.html": () => benchPage(report),
+    "bench.md": () => benchMarkdown(report),
+    "percentiles.svg": () => percentilesPlot(named),
+    "differences.svg": () => differencesPlot(named),
+    "storage.svg": () => storagePlot(named),
   });
 }
 

@@ -3,8 +3,8 @@
 import { join, resolve } from "node:path";
 import { Command } from "commander";
 import { version } from "../../api/package.ts";
+import { writeReportFiles } from "../../api/reports/report-files.ts";
 import { reportOf } from "../../api/reports/run-report.ts";
-import { writeReportFiles } from "../../api/reports/save-reports.ts";
 import { shownPath } from "../../api/reports/shown-path.ts";
 import type { EnvironmentChoices } from "../../api/run/backends.ts";
 import { type SizeOptions, sizeOf } from "../../api/run/run-size.ts";
@@ -55,7 +55,7 @@ export function matrixCommand(): Command {
       10_000,
     )
     .option("--allow-host <host>", "allow requests to this remote host (repeatable)", several)
-    .option("--resume", "reuse finished runs whose target file and options are unchanged")
+    .option("--resume", "reuse finished runs whose code, target file, and options are unchanged")
     .option("--report-dir <path>", "the report folder", folderPath, "reports/latest/matrix")
     .option("--json", "print the result as JSON")
     .action(async (paths: readonly string[], options: Options) => {
@@ -69,7 +69,7 @@ async function runMatrix(paths: readonly string[], options: Options): Promise<nu
   const signal = interruption();
   const directory = resolve(options.reportDir);
   await using _ = await ReportDirectory.claim(directory);
-  await emptyOf(directory, ["matrix.md", "matrix.json"]);
+  await emptyOf(directory, ["matrix.json", "matrix.md"]);
   const size = sizeOf(options, options.only === undefined);
   const shared = { ...options, scenarios, signal, size, timeoutMs: options.timeout };
   const columns: Column[] = [];
@@ -105,7 +105,7 @@ async function runColumn(one: NamedTarget, options: MatrixRunOptions): Promise<{
 
 async function deliver(columns: readonly Column[], directory: string, { json }: Options): Promise<void> {
   const matrix = matrixOf(columns, invariants, version);
-  const files = { "matrix.md": matrixMarkdown(matrix), "matrix.json": `${JSON.stringify(matrix, null, 2)}\n` };
+  const files = { "matrix.json": `${JSON.stringify(matrix, null, 2)}\n`, "matrix.md": matrixMarkdown(matrix) };
   await writeReportFiles(directory, files);
   await writeJobSummary(files["matrix.md"]);
   const page = shownPath(join(directory, "matrix.md"));

@@ -8,7 +8,7 @@ import { runSummarySchema } from "../../report/run-summary-schema.ts";
 test("a wrong target file is an error in JSON, and replaces the summary of an earlier pass", async () => {
   const directory = await temporaryFiles({
     "target.yaml": "nmae: shop",
-    "reports/latest/summary.json": '{"passed":true}',
+    "reports/latest/summary.json": '{"format":1,"passed":true}',
   });
   const { code, stdout, stderr } = await idemproof(["run", "target.yaml", "--json"], { directory });
   const { passed, error } = runSummarySchema.parse(JSON.parse(stdout));

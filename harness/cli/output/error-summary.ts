@@ -1,8 +1,7 @@
 /** Tells programs about an error that ended a command without a result. */
 import { existsSync } from "node:fs";
-import { writeFile } from "node:fs/promises";
-import { join } from "node:path";
 import { type Command, CommanderError } from "commander";
+import { writeReportFiles } from "../../api/reports/report-files.ts";
 import { exitCodes } from "../../core/exit.ts";
 import { ReportDirectory } from "../../history/report-directory.ts";
 import { SUMMARY, summaryText, summaryWith } from "../../report/reporters/run-summary.ts";
@@ -30,8 +29,8 @@ async function replaceSummary(directory: string, text: string): Promise<void> {
   if (!existsSync(directory)) return;
   try {
     await using _ = await ReportDirectory.claim(directory);
-    await writeFile(join(directory, SUMMARY), text);
+    await writeReportFiles(directory, { [SUMMARY]: text });
   } catch {
-    // Another run has the folder, or it cannot be written. The command has already printed its error.
+    // Another run has the folder, the file is the user's, or it cannot be written. The command has already printed its error.
   }
 }

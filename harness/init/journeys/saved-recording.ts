@@ -1,10 +1,11 @@
 /** Saves a manual recording, or a file with recorded traffic, as a journey without secrets. */
 
 import { existsSync } from "node:fs";
-import { mkdir, rm, writeFile } from "node:fs/promises";
-import { dirname, join, resolve } from "node:path";
+import { rm } from "node:fs/promises";
+import { dirname, join } from "node:path";
 import { firstLook } from "../../api/terminal/first-look.ts";
 import { Failure } from "../../core/fail.ts";
+import { replaceFiles } from "../../core/replace-files.ts";
 import { USUAL_PLACE } from "../../http/samples/key-place.ts";
 import { ownRequests } from "../../journeys/recordings/own-requests.ts";
 import { type LinkedJourney, linkJourney } from "../../journeys/recordings/player/link-journey.ts";
@@ -49,8 +50,7 @@ export async function initRecording(
   const pathOf = (one: string): string => join(dirname(output.path), `${one}.journey.yaml`);
   const isTaken = (one: string): boolean => Object.hasOwn(first.journeys ?? {}, one) || existsSync(pathOf(one));
   const name = freeName(traffic.words?.[0] ?? "recorded", isTaken);
-  await mkdir(dirname(resolve(output.path)), { recursive: true });
-  await writeFile(pathOf(name), journeyText(steps), { flag: "wx" });
+  replaceFiles([{ path: pathOf(name), content: journeyText(steps), mustBeNew: true }]);
   const start = mapIn(first.place, ["start"]);
   const secrets = Object.entries(signingSecrets([...traffic.saved.requests, ...(traffic.live ?? [])], session.files));
   const env = {

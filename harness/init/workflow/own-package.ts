@@ -5,13 +5,14 @@
 
 import { execFile } from "node:child_process";
 import { existsSync, readFileSync } from "node:fs";
-import { copyFile, mkdir, mkdtemp, readdir, rm } from "node:fs/promises";
+import { mkdtemp, readdir, readFile, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { basename, dirname, join, resolve } from "node:path";
 import { promisify } from "node:util";
 import { packageRoot } from "../../api/package.ts";
 import { Failure, messageOf } from "../../core/fail.ts";
 import { orElse } from "../../core/or-else.ts";
+import { replaceFiles } from "../../core/replace-files.ts";
 import { PACK_LIMIT } from "../../service/machine/program.ts";
 import { isWithin } from "../../service/sandbox/paths.ts";
 import { valueIn } from "../../target-file/file-value.ts";
@@ -73,9 +74,9 @@ export async function packOwnPackage(file: string): Promise<void> {
   try {
     await packInto(folder);
     const [packed = ""] = await readdir(folder);
-    await mkdir(dirname(file), { recursive: true });
-    await copyFile(join(folder, packed), file);
+    replaceFiles([{ path: file, content: await readFile(join(folder, packed)) }]);
   } catch (error) {
+    if (error instanceof Failure) throw error;
     const message = `Idemproof cannot be packed into ${file} (${messageOf(error)}): check that npm and tar are on PATH`;
     throw new Failure("usage", message, { cause: error });
   } finally {

@@ -4,9 +4,8 @@
  */
 
 import { spawnSync } from "node:child_process";
-import { mkdir, writeFile } from "node:fs/promises";
-import { dirname, join, relative } from "node:path";
-import { Failure, messageOf } from "../../core/fail.ts";
+import { join, relative } from "node:path";
+import { replaceFiles } from "../../core/replace-files.ts";
 import { shellWord } from "../../core/shell-word.ts";
 import { TOOL_LIMIT } from "../../service/machine/program.ts";
 import { unsetVariables } from "../summary.ts";
@@ -26,12 +25,7 @@ export async function writeWorkflow(project: CiProject): Promise<readonly string
   const [path, source] = [workflowPath(project), packageSourceOf(project)];
   const { suffix } = workflowFileOf(project);
   const ofSource = await provide(source, project);
-  try {
-    await mkdir(dirname(path), { recursive: true });
-    await writeFile(path, workflowText(project, source), { flag: "wx" });
-  } catch (error) {
-    throw new Failure("usage", `${path} cannot be written (${messageOf(error)})`, { cause: error });
-  }
+  replaceFiles([{ path, content: workflowText(project, source), mustBeNew: true }]);
   const secrets = unsetVariables(project.text, {});
   return [
     `wrote ${path}`,

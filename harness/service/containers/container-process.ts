@@ -2,9 +2,10 @@
  * A helper process that starts one container and writes its server's address to a file. It then prints the container's
  * log until the container exits.
  */
-import { renameSync, writeFileSync } from "node:fs";
+import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { messageOf } from "../../core/fail.ts";
+import { replaceFiles } from "../../core/replace-files.ts";
 import { type ContainerRequest, type ContainerResponse, LABEL, REQUEST_VARIABLE } from "./container.ts";
 import { type Engine, engine, testcontainers } from "./testcontainers.ts";
 
@@ -72,7 +73,5 @@ function hasImage(containers: Engine, image: string): Promise<boolean> {
 
 /** Writes the file atomically, because Idemproof reads it as soon as it exists. */
 function answer(given: ContainerResponse): void {
-  const path = join(order.directory, "answer.json");
-  writeFileSync(`${path}.part`, JSON.stringify(given));
-  renameSync(`${path}.part`, path);
+  replaceFiles([{ path: join(order.directory, "answer.json"), content: JSON.stringify(given) }]);
 }
