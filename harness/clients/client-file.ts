@@ -9,6 +9,7 @@ import { type ClientFile, clientSchema, type DescribedClient, type Place } from 
 import { contracts } from "../model/contracts/list.ts";
 import { type Contract, extendContract } from "../model/target/contract.ts";
 import { keepSecret } from "../model/target/secrets.ts";
+import { keepProgramSecrets } from "../target-file/env-secrets.ts";
 import { withEnvironment } from "../target-file/environment-values.ts";
 import type { Mistake } from "../target-file/mistake.ts";
 import { contractRules } from "../target-file/rules/contract-rules.ts";
@@ -56,6 +57,7 @@ export async function readClient(path: string | undefined, choices: ClientChoice
 }
 
 function described(file: ClientFile, directory: string, choices: ClientChoices): DescribedClient {
+  keepProgramSecrets(directory, file);
   const written = typeof file.contract === "string" ? { extends: file.contract } : file.contract;
   const id = choices.contract ?? written?.extends ?? "strict";
   const profile = contracts.find((one) => one.id === id);

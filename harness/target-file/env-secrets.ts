@@ -1,85 +1,100 @@
 /**
- * Finds the secrets in a service's env files. The service may load them itself, and repeat one in its log or a
- * response. Ordinary settings are not redacted, because the judge needs values such as `eur` or a table name.
+ * Finds the secrets in the variables that a program gets: those of the shell, and those of its env files. The program
+ * may repeat one in its log or a response.
  */
 import { readdirSync, readFileSync, statSync } from "node:fs";
 import { resolve } from "node:path";
 import { orElse } from "../core/or-else.ts";
 import { snakeCased } from "../core/snake-cased.ts";
-import { secretsInMessage } from "../model/target/message-secrets.ts";
-import { isLongEnough } from "../model/target/secrets.ts";
+import { isLongEnough, keepInherited, keepSecret } from "../model/target/secrets.ts";
 import type { TargetFile } from "../model/target/target.ts";
-import { isSecretField, LIKELY_SECRET_VARIABLE, SECRET_VARIABLE } from "../model/text/secret-names.ts";
+import { ProjectFiles } from "../service/source/project-files.ts";
 import { assignmentsIn, ENV_FILE, SAMPLE } from "./text/env-text.ts";
 import { decodedText } from "./text/text-encoding.ts";
+import { namesSecret, secretsInVariable } from "./variable-secrets.ts";
 
-/** Shorter values are not redacted, because they also occur by chance. */
+type Variable = readonly [name: string, value: string];
+
+/** Shorter values are hidden only where a log names them as secrets, because they also occur by chance. */
 const CHARACTERS_MIN = 6;
-const SETTING_NAME = /(^|_)(id|name|host|header|prefix|table|path|file|dir|ttl|model|version|bucket|queue|topic)$/;
-/**
- * Matches values that look like ordinary settings: words, a number with its unit, a host, a path, or an email address.
- */
-const SETTING = /^([a-z_ ,:-]+|[A-Z_]+|\d+[a-z]*|[a-z\d.@-]+\.[a-z]+(:\d+)?|[\d.:]+|\.*\/[a-z\d/._-]*)$/;
-/** Matches alternating letters and digits, which do not occur in words. */
-const RANDOM = /\d[a-z]+\d|[a-z]\d+[a-z]/i;
-const RANDOM_CHARACTERS_MIN = 12;
-/** Common tutorial passwords are not redacted, because they are also words in statements and messages. */
-const USUAL = /^(postgres(ql)?|mariadb|rabbitmq|password|secret|example|default|development|testing)$/i;
+/** The same holds for common tutorial passwords, which are also words in statements and messages. */
+const USUAL =
+  /^(postgres(ql)?|mariadb|rabbitmq|mongodb|localhost|password|secret|example|default|development|testing|idemproof)$/i;
+/** Matches a value that could also be the name of a route, a table, or a field. */
+const WORDS = /^([A-Z]?[a-z]+([_-][a-z]+)*|[A-Z]+(_[A-Z]+)*)$/;
+/** These variables hold names that a report shows. A password often equals one of them. */
+const PUBLIC_NAME = /(name|db|database|user|branch|ref)$|^(home|path|tmpdir)$/;
 const NAMED_FILE =
   /(?:--env-file(?:-if-exists)?[= ]|\bsource |\bdotenv -[ef] |dotenv_config_path\W{1,3}?(?=[\w./]))([\w./-]+)/gi;
 
-export function envFileSecrets(file: TargetFile, directory: string): readonly string[] {
-  const texts = pathsOf(file, directory).map(textAt);
-  const variables = texts.flatMap(assignmentsIn).map(([name, value]) => ({ name: snakeCased(name), value }));
-  const secrets = [
-    ...variables.flatMap(({ name, value }) => [...(isSecret(name, value) ? [value] : []), ...partsOf(value)]),
-    // Search the whole text too, because an unquoted private key is not parsed as one assignment.
-    ...texts.flatMap((text) => text.match(/-----BEGIN.*?-----END/gs) ?? []).flatMap(partsOf),
-  ];
-  // These texts are never redacted. The judge needs the words of the requests, and a password often equals its
-  // database's name.
-  const readable = JSON.stringify([
-    file.name,
-    file.operations,
-    variables.filter(({ name }) => /(name|db|user)$/.test(name)),
-  ]);
-  return secrets.filter(
-    (one) => one.length >= CHARACTERS_MIN && isLongEnough(one) && !USUAL.test(one) && !readable.includes(one),
-  );
+/** Registers the secrets that the commands of a target can see. */
+export function keepTargetSecrets({ name, operations, start }: TargetFile, directory: string): void {
+  const own = resolve(directory, start?.directory ?? ".");
+  keepSecretsAround(own, start ? pathsOf(own, start, directory, start.compose?.envFile) : [], [name, operations]);
 }
 
-function pathsOf({ start }: TargetFile, directory: string): readonly string[] {
-  if (start === undefined) return [];
-  const own = resolve(directory, start.directory ?? ".");
+/** Registers the secrets that a program in `directory` can see. The words of its `settings` stay readable. */
+export function keepProgramSecrets(directory: string, settings: unknown): void {
+  keepSecretsAround(directory, pathsOf(directory, settings), settings);
+}
+
+/** Like `keepProgramSecrets`, without env files. */
+export function keepShellSecrets(directory: string, settings: unknown): void {
+  keepSecretsAround(directory, [], settings);
+}
+
+function keepSecretsAround(directory: string, envFiles: readonly string[], settings: unknown): void {
+  const texts = envFiles.map(textAt);
+  const [inShell, inFiles] = [shellVariables(), texts.flatMap(assignmentsIn)];
+  const secretsIn = secretFinder([...inShell, ...inFiles], directory, settings);
+  // Search the whole text too, because an unquoted private key is not parsed as one assignment.
+  const keys = texts.flatMap((text) => text.match(/-----BEGIN.*?-----END/gs) ?? []).map((key) => ["", key] as const);
+  keepSecret([...inFiles, ...keys].flatMap(secretsIn));
+  keepInherited(inShell.flatMap(secretsIn));
+}
+
+function shellVariables(): readonly Variable[] {
+  return Object.entries(process.env).map(([name, value = ""]) => [name, value]);
+}
+
+/** The finder omits each value whose redaction would garble a name, a path, a route, or a word that the judge needs. */
+function secretFinder(all: readonly Variable[], directory: string, settings: unknown) {
+  const names = all.filter(
+    ([name, value]) => PUBLIC_NAME.test(snakeCased(name)) && secretsInVariable(name, value).length === 0,
+  );
+  const shown = [directory, ...names.map(([, value]) => value)].join("\n");
+  const described = JSON.stringify(settings);
+  const project = new ProjectFiles(directory);
+  return ([name, value]: Variable): readonly string[] =>
+    secretsInVariable(name, value).filter((one) => {
+      if (one.length < CHARACTERS_MIN || !isLongEnough(one) || USUAL.test(one) || shown.includes(one)) return false;
+      if (WORDS.test(one)) return !described.includes(one) && !isWordOf(project, one, name);
+      return namesSecret(name) || !described.includes(one);
+    });
+}
+
+/** A line that names the variable, or a password, does not count: it may hold the secret as a default. */
+function isWordOf({ texts }: ProjectFiles, word: string, variable: string): boolean {
+  const isUse = (line: string) => line.includes(word) && !line.includes(variable) && !/passw|:\/\/.*@/i.test(line);
+  return texts.some(({ path, text }) => path.includes(word) || (text.includes(word) && text.split("\n").some(isUse)));
+}
+
+/** The env files of a program in the folder `own`. `directory` is the folder of its settings, which may list `others`. */
+function pathsOf(
+  own: string,
+  settings: unknown,
+  directory = own,
+  others: string | readonly string[] = [],
+): readonly string[] {
   // Search parent folders, as env file loaders do. Also search subfolders, because a project may keep the file in one
   // such as `config`.
   const folders = [directory, ".", "..", "../..", ...namesIn(own)].map((one) => resolve(own, one));
   const found = folders.flatMap((folder) =>
     namesIn(folder).flatMap((name) => (ENV_FILE.test(name) && !SAMPLE.test(name) ? resolve(folder, name) : [])),
   );
-  const commands = JSON.stringify(start) + textAt(resolve(own, "package.json"));
-  const named = [...commands.matchAll(NAMED_FILE)].map(([, path = ""]) => path).concat(start.compose?.envFile ?? []);
+  const commands = JSON.stringify(settings) + textAt(resolve(own, "package.json"));
+  const named = [...commands.matchAll(NAMED_FILE)].map(([, path = ""]) => path).concat(others);
   return [...new Set([...found, ...named.map((path) => resolve(own, path))])];
-}
-
-function isSecret(name: string, value: string): boolean {
-  if (/^\$\{\w+\}$|^[\w+:]+:\/\/|^-----BEGIN/.test(value)) return false;
-  if (SECRET_VARIABLE.test(name) || (isSecretField(name) && name.endsWith("key"))) return true;
-  if (SETTING_NAME.test(name) || SETTING.test(value)) return false;
-  return isSecretField(name) || LIKELY_SECRET_VARIABLE.test(name) || isRandom(value);
-}
-
-/**
- * Finds secrets inside a value, including random parts of a URL's path. The host is not redacted, because the error
- * about a blocked connection shows it.
- */
-function partsOf(value: string): readonly string[] {
-  const path = /^https?:\/\/[^/]+([^?#]*)/.exec(value)?.[1] ?? "";
-  return [...secretsInMessage({ body: value }), ...path.split("/").filter(isRandom)];
-}
-
-function isRandom(text: string): boolean {
-  return text.length >= RANDOM_CHARACTERS_MIN && RANDOM.test(text);
 }
 
 function namesIn(folder: string): readonly string[] {

@@ -14,7 +14,7 @@ import type { DescribedTarget } from "../model/target/target.ts";
 import { requestsIn, withoutTestedRoutes } from "../model/target/untested.ts";
 import { withAnyRequests, withCommandsAsRequests, withScheduledCommands } from "./commands.ts";
 import { withCommentedGuesses } from "./commented-guesses.ts";
-import { envFileSecrets } from "./env-secrets.ts";
+import { keepTargetSecrets } from "./env-secrets.ts";
 import { withEnvironment } from "./environment-values.ts";
 import { withForms } from "./forms.ts";
 import { journeyRules, withPlayers } from "./journeys.ts";
@@ -123,7 +123,7 @@ function check(
   if (saved.mistakes.length > 0) return { mistakes: saved.mistakes };
   const whole = withoutTestedRoutes(withCommandsAsRequests(withPendingStatuses(withPlayers(saved.file, directory))));
   const { file, setsUpAsClient, ...ofPart } = partOf(whole, value, part);
-  keepSecret(envFileSecrets(file, directory));
+  keepTargetSecrets(file, directory);
   const written = input as DescribedTarget["written"];
   const warnings = [
     ...unknownInBodies(value),

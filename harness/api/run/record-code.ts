@@ -23,7 +23,8 @@ export function withRecordedCode(judgement: Judgement, { target, secrets, journa
     ...(report.since?.unrunWrites ?? []).map(({ file, line }) => [{ file, line }]),
   ];
   const lines = sources.flatMap((source) => source?.[0] ?? []);
-  const project = { root: rootOf(target), secrets, startedAt: Date.parse(history.run.startedAt) };
+  const startedAt = Date.parse(history.run.startedAt);
+  const project = { root: rootOf(target), secrets, shown: JSON.stringify(report), startedAt };
   const code = firstOfEach(lines, lineText).flatMap((line) => excerptAt(line, project) ?? []);
   if (code.length === 0 || !journal.isWritable) return judgement;
   journal.record({ type: "code", at: now(), code });

@@ -1,6 +1,6 @@
 /**
  * Keeps secrets out of histories, logs, and reports. Secrets are passwords in URLs, the values of headers that identify
- * callers, and everything that a target file takes from the environment. A value that is also a caller's name is public
+ * callers, and the secrets of environment variables. A value that is also a caller's name is public
  * already and stays readable. The reaper loads this file, so it imports no schema.
  */
 
@@ -15,6 +15,7 @@ import type { Headers, Outcome } from "./operation.ts";
 import { forgetSeen, hashed, withHashesAt, withoutSeen } from "./personal-data.ts";
 import type { Setup } from "./setup.ts";
 import { isShortSecret, type ShortSecret, withoutShortSecrets } from "./short-secrets.ts";
+import { allSpellings, spellings } from "./spellings.ts";
 import type { TargetFile } from "./target.ts";
 import { forgetTokens, noteTokenNews, withoutTokens } from "./tokens.ts";
 
@@ -31,8 +32,18 @@ export const SECRET_COOKIE_MIN = 16;
  */
 export const BETWEEN_COOKIES = /,\s+(?=[^\s;,=]+=)/;
 
+export interface KeptSecrets {
+  readonly named: readonly string[];
+  readonly inherited: readonly string[];
+}
+
 /** The secrets from environment variables. The set is global, because the whole process shares the environment. */
 const fromEnvironment = new Set<string>();
+
+/** The secrets of the shell that no file names. */
+const inherited = new Set<string>();
+/** Caches `environmentSecrets` until a secret is added. */
+let spelled: readonly string[] | undefined;
 
 /** The secrets of all runs in this process. */
 const ofRuns = new Set<string>();
@@ -41,11 +52,24 @@ hideInBugs((text) => redacted(text, longestFirst([...ofRuns, ...environmentSecre
 
 export function keepSecret(values: readonly string[]): void {
   for (const value of values) for (const part of [value, ...hostsIn(value)]) fromEnvironment.add(part);
+  spelled = undefined;
+}
+
+export function keepInherited(values: readonly string[]): void {
+  for (const value of values) inherited.add(value);
+  spelled = undefined;
+}
+
+/** What `keepSecret` and `keepInherited` got, for another process. */
+export function keptSecrets(): KeptSecrets {
+  return { named: [...fromEnvironment], inherited: [...inherited] };
 }
 
 /** Clears all known secrets. Tests share a process, and one test's secrets must not be redacted in the next. */
 export function forgetSecrets(): void {
   fromEnvironment.clear();
+  inherited.clear();
+  spelled = undefined;
   ofRuns.clear();
   forgetTokens();
   forgetSeen();
@@ -106,11 +130,13 @@ function secretsOfLogin({ request: { headers, form, body, url = "" } }: Login): 
 
 /** Redacts the secrets from environment variables, for messages that are printed outside a run. */
 export function withoutEnvironment(text: string): string {
-  return fromEnvironment.size === 0 ? text : redacted(text, environmentSecrets());
+  // `redacted` also hides tokens. A secret of the shell must not switch that on, or route names would depend on it.
+  return (fromEnvironment.size === 0 ? replaced : redacted)(text, environmentSecrets());
 }
 
 export function environmentSecrets(): readonly string[] {
-  return longestFirst([...fromEnvironment].flatMap(spellings));
+  spelled ??= longestFirst([...fromEnvironment, ...inherited].flatMap(allSpellings));
+  return spelled;
 }
 
 /**
@@ -121,8 +147,8 @@ export function secretsOf(file: TargetFile, urls: readonly string[] = []): reado
   const names = new Set(Object.keys(file.callers));
   const secrets = [...rawSecrets(file), ...urls.flatMap(passwordIn)]
     .filter((text) => isLongEnough(text) && !names.has(text))
-    .concat([...fromEnvironment])
-    .flatMap(spellings);
+    .flatMap(spellings)
+    .concat(environmentSecrets());
   for (const secret of secrets) ofRuns.add(secret);
   return longestFirst(secrets);
 }
@@ -179,13 +205,6 @@ export function isLongEnough(text: string): boolean {
   return text.length >= (isNumber ? SECRET_DIGITS_MIN : SECRET_CHARACTERS_MIN) && !JSON_WORDS.has(text);
 }
 
-/** Lists the encodings of a text: raw, JSON with and without escaped slashes, URL-encoded, and form-encoded. */
-function spellings(text: string): readonly string[] {
-  const json = JSON.stringify(text).slice(1, -1);
-  const inForm = new URLSearchParams({ "": text }).toString().slice(1);
-  return [text, json, json.replaceAll("/", "\\/"), encodeURIComponent(text), inForm];
-}
-
 /** The password in a URL, as written there and decoded. */
 export function passwordIn(url: string): string[] {
   const password = URL.canParse(url) ? new URL(url).password : "";
@@ -195,11 +214,11 @@ export function passwordIn(url: string): string[] {
 
 /** The text with every secret replaced. */
 export function redacted(whole: string, secrets: readonly string[]): string {
-  const text = withoutTokens(whole, REDACTED);
-  const clean = holdsAny(text, secrets)
-    ? secrets.reduce((rest, one) => rest.replaceAll(one, standIn(one)), text)
-    : text;
-  return withoutShortSecrets(withoutSeen(clean), REDACTED);
+  return withoutShortSecrets(withoutSeen(replaced(withoutTokens(whole, REDACTED), secrets)), REDACTED);
+}
+
+function replaced(text: string, secrets: readonly string[]): string {
+  return holdsAny(text, secrets) ? secrets.reduce((rest, one) => rest.replaceAll(one, standIn(one)), text) : text;
 }
 
 /**

@@ -7,6 +7,7 @@ import { withUserPaths } from "../../core/user-paths.ts";
 import { redacted } from "../../model/target/secrets.ts";
 import { openLogins } from "../../model/target/tokens.ts";
 import { withoutUnsentSecrets } from "../../model/target/unsent-secrets.ts";
+import { LogSecrets } from "./log-secrets.ts";
 
 /** The size limit of a log, so that a service that logs endlessly cannot fill the disk. */
 export const LOG_BYTES_MAX = 32 * 1024 * 1024;
@@ -19,6 +20,7 @@ export class ProcessLog {
   /** This many characters are kept for the next part of a long line, so that a split cannot cut through a secret. */
   readonly #overlap: number;
   readonly #sources: Promise<void>[] = [];
+  readonly #placed = new LogSecrets();
   #closed: Promise<void> | undefined;
   #bytes = 0;
   /** Lines are delayed until running logins end, because they may contain a token that is not known yet. */
@@ -77,7 +79,7 @@ export class ProcessLog {
 
   #writeNow(lines: string): void {
     if (this.#bytes > LOG_BYTES_MAX) return;
-    const text = withUserPaths(withoutUnsentSecrets(redacted(lines, this.#secrets)));
+    const text = withUserPaths(this.#placed.hiddenIn(withoutUnsentSecrets(redacted(lines, this.#secrets))));
     this.#bytes += Buffer.byteLength(text);
     this.#stream.write(this.#bytes > LOG_BYTES_MAX ? "[the log was longer and is cut here]\n" : text);
   }

@@ -7,12 +7,16 @@ import { truncated } from "../../core/truncated.ts";
 import { secretsInMessage } from "../../model/target/message-secrets.ts";
 import { isLongEnough, REDACTED, redacted } from "../../model/target/secrets.ts";
 import { withoutUnsentSecrets } from "../../model/target/unsent-secrets.ts";
+import { withoutLiterals } from "../../model/text/code/hidden-literals.ts";
+import { syntaxOf } from "../../model/text/code/syntaxes.ts";
 import { isSecretName, SECRET_VARIABLE } from "../../model/text/secret-names.ts";
 
 export interface Project {
   /** The folder to which the paths of source lines are relative. */
   readonly root: string;
   readonly secrets: readonly string[];
+  /** The text of the report without its excerpts. A literal that it already has as a whole word stays readable. */
+  readonly shown: string;
   /** The run's start, in milliseconds since 1970. A file changed after that may not be the code that ran. */
   readonly startedAt: number;
 }
@@ -27,13 +31,23 @@ const NAMED_TEXT = /(?<![\w-])([\w-]+)(?=["'\])]*(?:: ?\w+)? *(?:[:=!|?]+>?|,|\(
 /** Matches a long word with digits and letters, which may be a key under any name. */
 const RANDOM_WORD = /(?<![\w+/-])(?=[\w+/-]*\d[a-z]+\d)[\w+/-]{24,}/gi;
 
-/** Undefined if the file is outside the project, has changed during the run, or is minified. */
+/** Undefined if the file is outside the project, has changed during the run, is minified, or is no source code. */
 export function excerptAt({ file, line }: SourceLine, project: Project): SourceExcerpt | undefined {
   const first = Math.max(1, line - LINES_AROUND);
-  const lines = orElse(() => linesOf(file, project), []).slice(first - 1, line + LINES_AROUND);
-  if (lines[line - first] === undefined || lines.some(({ length }) => length > LINE_CHARACTERS_MAX)) return undefined;
-  const clean = withoutSecrets(lines, project.secrets);
+  const all = orElse(() => linesOf(file, project), []);
+  const lines = all.slice(first - 1, line + LINES_AROUND);
+  const syntax = syntaxOf(file);
+  const isMinified = lines.some(({ length }) => length > LINE_CHARACTERS_MAX);
+  if (syntax === undefined || lines[line - first] === undefined || isMinified) return undefined;
+  const from = all.slice(0, first - 1).reduce((sum, { length }) => sum + length + 1, 0);
+  const span = { from, to: from + lines.join("\n").length };
+  const code = withoutLiterals(all.join("\n"), syntax, (text) => hasWord(project.shown, text), span);
+  const clean = withoutSecrets(code.split("\n"), project.secrets);
   return { file, line, first, lines: clean.map((text) => truncated(text, SHOWN_CHARACTERS_MAX)) };
+}
+
+function hasWord(text: string, word: string): boolean {
+  return text.includes(word) && new RegExp(`(?<![\\w-])${word.replace(/\W/g, "\\$&")}(?![\\w-])`).test(text);
 }
 
 function linesOf(file: string, { root, startedAt }: Project): readonly string[] {

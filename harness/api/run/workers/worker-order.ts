@@ -3,6 +3,7 @@
 import type { RunFacts } from "../../../model/run/event.ts";
 import type { EarlierRuns } from "../../../model/run/saved-progress.ts";
 import type { RelatedStep } from "../../../model/run/scenario.ts";
+import type { KeptSecrets } from "../../../model/target/secrets.ts";
 import type { WatchedCall } from "../../../model/target/selection.ts";
 import type { Target } from "../../../model/target/target.ts";
 import type { EnvironmentsOptions } from "../../../operations/run/environments.ts";
@@ -17,7 +18,7 @@ export interface WorkerOptions extends Pick<EnvironmentsOptions, "size" | "backe
 export interface WorkerOrder {
   /** The target without its functions, which cannot be sent to another process. */
   readonly target: Omit<Target, "since" | "sources" | "texts" | "routesInCode">;
-  readonly environmentSecrets: readonly string[];
+  readonly environmentSecrets: KeptSecrets;
   /** With `--since`: the calls that were added to the service's code. The worker reports which of them run. */
   readonly newCalls: readonly WatchedCall[] | undefined;
   readonly step: RelatedStep;

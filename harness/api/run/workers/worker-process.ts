@@ -12,7 +12,7 @@ import type { RouteWatch } from "../../../journeys/journey-context.ts";
 import { scriptMemoryOf } from "../../../journeys/trials/replay/script-service.ts";
 import type { Progress } from "../../../model/run/progress.ts";
 import type { WorkerMessage } from "../../../model/run/workers.ts";
-import { keepSecret, redacted, secretsOf } from "../../../model/target/secrets.ts";
+import { keepInherited, keepSecret, redacted, secretsOf } from "../../../model/target/secrets.ts";
 import { calibrate } from "../../../operations/run/calibration/calibrate.ts";
 import { openEnvironments } from "../../../operations/run/environments.ts";
 import { serversIn, urlOf } from "../../../service/backend.ts";
@@ -49,7 +49,8 @@ process.on("message", (message: ToWorker) => {
 });
 
 async function work(order: WorkerOrder): Promise<void> {
-  keepSecret(order.environmentSecrets);
+  keepSecret(order.environmentSecrets.named);
+  keepInherited(order.environmentSecrets.inherited);
   const secrets = secretsOf(order.target.file, serversIn(order.options.backends ?? {}).flatMap(urlOf));
   await testShare(order, secrets).catch((error: unknown) => {
     const text = error instanceof Failure ? redacted(error.message, secrets) : bugText(error);

@@ -9,7 +9,7 @@ import type { Event, RunFacts } from "../../../model/run/event.ts";
 import type { EarlierRuns } from "../../../model/run/saved-progress.ts";
 import type { RelatedStep } from "../../../model/run/scenario.ts";
 import type { RunningWorker, WorkerMessage, Workers } from "../../../model/run/workers.ts";
-import { environmentSecrets } from "../../../model/target/secrets.ts";
+import { keptSecrets } from "../../../model/target/secrets.ts";
 import type { Environments } from "../../../operations/run/environments.ts";
 import type { Stage } from "../../../operations/run/stage.ts";
 import { shownPath } from "../../reports/shown-path.ts";
@@ -128,7 +128,7 @@ export class WorkerProcesses implements Workers, AsyncDisposable {
     );
     return {
       target,
-      environmentSecrets: environmentSecrets(),
+      environmentSecrets: keptSecrets(),
       newCalls: since?.newCalls?.all,
       step,
       options: { size, backends, directory, timeoutMs },
