@@ -15,7 +15,7 @@ export interface NamedTarget {
   readonly target: DescribedTarget;
 }
 
-export interface NamedRunOptions extends EngineChoices, Pick<RunOptions, "size" | "directory" | "signal"> {
+export interface NamedRunOptions extends EngineChoices, Pick<RunOptions, "size" | "directory" | "signal" | "onEvent"> {
   readonly scenarios: readonly Scenario[];
 }
 
@@ -38,5 +38,5 @@ function withProgress(
     scenario: (number, of, title) => step(`${name}: [${number}/${of}] ${title}`),
   };
   const runOptions = engineOptionsOf({ target, source: { kind: "file", path } }, options, { ...options, progress });
-  return work(runOptions).finally(end);
+  return work({ ...runOptions, ...(options.onEvent && { onEvent: options.onEvent }) }).finally(end);
 }

@@ -5,6 +5,7 @@
 
 import { mkdir } from "node:fs/promises";
 import { dirname, join, resolve } from "node:path";
+import { mapValues } from "../core/map-values.ts";
 import { filledIn } from "../core/placeholder.ts";
 import { settleAll } from "../core/settle-all.ts";
 import type { SqliteControls } from "../model/run/controls.ts";
@@ -136,6 +137,7 @@ async function startAll(reaper: Reaper, target: Target, options: OpenOptions): P
     databaseBackend: options.database,
     ownServers: servers.databases.flatMap(({ name, server }) => (server.isShared ? [] : name)),
     ...(stack && { unknownStores: unknownStoresIn(stack.plan), containerFiles: stack.files() }),
+    ...(stack && { images: mapValues(stack.plan.images, ({ digest }) => digest) }),
     lockWaits: (signal: AbortSignal) => LockWaits.open(servers.databases, signal),
     environmentEnded: servers.ended,
     ...(sandbox && {

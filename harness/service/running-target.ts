@@ -61,6 +61,8 @@ export interface RunningTarget {
   readonly databaseBackend?: Backend | undefined;
   /** Tracks the files in the service's containers. Set only for a compose stack. */
   readonly containerFiles?: ContainerFiles;
+  /** A digest of the image of each compose service. */
+  readonly images?: Readonly<Record<string, string>>;
   /** The compose services that look like unsupported stores, such as MongoDB. */
   readonly unknownStores?: readonly string[];
   /** Unsupported stores of a service outside a stack, each with its evidence: `MongoDB (MONGO_URL)`. */

@@ -15,7 +15,15 @@ tables: { ignore: [visits] }
 journeys: { smoke: { command: node smoke.mjs } }
 `;
 const RACES = "races with other requests";
-const OF_A_NEW_JOB = ["GITHUB_ENV", "INVOCATION_ID", "BUILD_NUMBER", "BASH_ENV", "LC_TERMINAL", "SSH_TTY", "PATH"];
+const OF_A_NEW_JOB = [
+  "GITHUB_ENV",
+  "INVOCATION_ID",
+  "BUILD_NUMBER",
+  "BASH_ENV",
+  "LC_TERMINAL",
+  "SSH_TTY",
+  "WT_SESSION",
+];
 const PROGRESS = "out/progress.ndjson";
 
 afterEach(() => void vi.unstubAllEnvs());
@@ -73,12 +81,13 @@ async function project(saved = SAVED) {
     mkdirSync(dirname(join(root, name)), { recursive: true });
     appendFileSync(join(root, name), text);
   };
-  const run = async (given: Partial<ResumeChoices> = {}, compared = {}) => {
+  const run = async (given: Partial<ResumeChoices> = {}, compared = {}, install = () => {}, images = {}) => {
     const [parts, said] = [await partsAt(path), [] as string[]];
     using _ = redirectWarnings((text) => said.push(text));
     const choices = withKeptOptions(parts, { resume: true, reportDir: directory, ...given });
     const resumption = resumptionOf(parts[0], choices, { directory, path, compared });
-    const log = resumption?.open();
+    install();
+    const log = resumption?.open(images);
     const records = log?.earlier.routes.flatMap((one) => one.records) ?? [];
     const finished = records.flatMap((one) => [...one.finished.keys()]);
     return { log, records, finished, said: said.join(), command: resumption?.command };
@@ -87,6 +96,7 @@ async function project(saved = SAVED) {
   add("node_modules/.package-lock.json", "{}");
   add("node_modules/cluster/index.js", "process.env.WEB_CONCURRENCY");
   add("node_modules/ci-names/index.js", "process.env.BUILD_NUMBER");
+  add("node_modules/indirect/index.js", "process.env.POOL_MODE");
   (await run({ resume: false, quick: true, seed: 7 })).log?.append(saved);
   return { root, run, add };
 }
@@ -96,8 +106,7 @@ const anew = (why: string) => ({ finished: [], said: expect.stringMatching(`^sta
 test("a resumed run keeps the options, and ignores what no service reads", async () => {
   const { run, add, root } = await project();
   for (const name of ["README.md", "run.log", ".git/index", "out/report.md", "target.yaml"]) add(name, "# new\n");
-  // `start.install` runs after the inputs were saved.
-  for (const name of [".venv/pyvenv.cfg", ".venv/bin/python"]) add(name, "new");
+  vi.stubEnv("PATH", `${root}/node_modules/.bin:${process.env["PATH"]}:/another/folder`);
   for (const name of ["OF_ANOTHER_TOOL", ...OF_A_NEW_JOB]) vi.stubEnv(name, "another-long-value");
   expect(await run()).toMatchObject({
     finished: ALL,
@@ -105,6 +114,37 @@ test("a resumed run keeps the options, and ignores what no service reads", async
     command: expect.stringMatching(/target.yaml --resume --report-dir \S+out$/),
   });
   expect(readFileSync(join(root, PROGRESS), "utf8")).not.toContain("a-long-password");
+});
+
+test("packages count as `start.install` leaves them", async () => {
+  const { run, add, root } = await project();
+  rmSync(join(root, "node_modules/indirect"), { recursive: true });
+  const install = (text: string) => () => add("node_modules/indirect/index.js", text);
+  expect((await run({}, {}, install("process.env.POOL_MODE"))).finished).toEqual(ALL);
+  expect(await run({}, {}, install(" "))).toMatchObject(anew("node_modules/indirect changed"));
+});
+
+test("another value of a variable in the target file starts anew", async () => {
+  const { run } = await project();
+  vi.stubEnv("TILL_TOKEN", "another-long-value");
+  expect(await run()).toMatchObject(anew("`start.env.TOKEN` of the target file"));
+});
+
+test("a rebuilt image starts anew", async () => {
+  const { run } = await project();
+  const withImage = (api: string, resume = true) => run({ resume }, {}, undefined, { api });
+  (await withImage("one", false)).log?.append(SAVED);
+  expect((await withImage("one")).finished).toEqual(ALL);
+  expect(await withImage("two")).toMatchObject(anew("the image of api changed"));
+});
+
+test("a run that cannot tell what the service uses starts anew", async () => {
+  const { run, root } = await project();
+  writeFileSync(join(root, "target.yaml"), TARGET.replace("cluster", "conda run cluster"));
+  expect(await run()).toMatchObject({
+    log: undefined,
+    said: expect.stringContaining("which packages `conda run` uses"),
+  });
 });
 
 test.each(["server.mjs", "smoke.mjs", ".env", "reports/sales.mjs", "node_modules/.package-lock.json"])(
@@ -117,7 +157,7 @@ test.each(["server.mjs", "smoke.mjs", ".env", "reports/sales.mjs", "node_modules
   },
 );
 
-test.each(["TILL_TOKEN", "TILL_MODE", "RAILS_ENV", "LOCK_KEYS", "PGOPTIONS", "WEB_CONCURRENCY"])(
+test.each(["TILL_MODE", "RAILS_ENV", "LOCK_KEYS", "PGOPTIONS", "WEB_CONCURRENCY", "POOL_MODE"])(
   "another value of %s starts anew",
   async (name) => {
     const { run } = await project();
@@ -125,19 +165,6 @@ test.each(["TILL_TOKEN", "TILL_MODE", "RAILS_ENV", "LOCK_KEYS", "PGOPTIONS", "WE
     expect(await run()).toMatchObject(anew(`the variable ${name}`));
   },
 );
-
-test.each([
-  ["shop.env", "shop.env"],
-  ["python/lib/python3.12/site-packages/flask-3.0.dist-info", "flask-3.0"],
-])("the loss of %s outside the project starts anew", async (name, why) => {
-  const outside = await temporaryFiles({ "python/pyvenv.cfg": "", [name]: "" });
-  vi.stubEnv("PATH", `${outside}/python/bin:${process.env["PATH"]}`);
-  vi.stubEnv("SETTINGS", `${outside}/shop.env`);
-  const { run } = await project();
-  expect((await run()).finished).toEqual(ALL);
-  rmSync(join(outside, name));
-  expect(await run()).toMatchObject(anew(why));
-});
 
 test.each([
   [{ seed: 0 }, {}, "--seed"],
@@ -153,6 +180,7 @@ test.each([
   ["target.yaml", "node smoke.mjs", "node smoke.mjs all", "`journeys.smoke.command` of the target file"],
   ["target.yaml", "[visits]", "[hits]", "`tables.ignore.visits`"],
   [PROGRESS, '"version":"', '"version":"0', "the version of Idemproof"],
+  [PROGRESS, '"idemproof":"', '"idemproof":"0', "Idemproof changed"],
   [PROGRESS, '"format":1', '"format":2', "another version"],
   [PROGRESS, '{"type":"route"', "", "is damaged"],
 ])("an edit of %s at %s starts anew", async (name, from, to, why) => {

@@ -11,13 +11,13 @@ import { RUN_MARKS } from "../../core/run-marks.ts";
 import { warn } from "../../core/warning.ts";
 import { progressWriter } from "../../history/progress-file.ts";
 import { PHASES } from "../../journeys/trials/columns/list.ts";
-import type { EarlierRuns, Resumption } from "../../model/run/saved-progress.ts";
+import type { EarlierRuns, ProgressLog, Resumption } from "../../model/run/saved-progress.ts";
 import { fewNames } from "../../report/reporters/few-names.ts";
 import type { TargetPart } from "../target/target-parts.ts";
 import { applyAnswers, isAnswer } from "./answers.ts";
 import { comparedOptions, keptInWords, keptOf, type ResumeChoices, resumeCommand } from "./kept-options.ts";
 import { type LastRun, lastRunIn, type RunEntry } from "./last-run.ts";
-import { differencesOf, inputsOf, type Present, settingChangesOf } from "./run-inputs.ts";
+import { beginInputs, type Present, settingChangesOf } from "./run-inputs.ts";
 import { SavedRoutes } from "./saved-routes.ts";
 
 interface Setting {
@@ -46,38 +46,43 @@ export function resumptionOf(
   const found = choices.resume ? lastRunIn(directory) : { whyNot: "" };
   const salt = "entry" in found ? found.entry.salt : randomUUID();
   const ownPaths = [choices.reportDir, ...(choices.known ?? []), path?.replace(/#\w+$/, "") ?? []].flat();
-  let present: Present;
+  const cannotCompare = (error: unknown) =>
+    tell(`starting anew, because --resume cannot compare the code: ${messageOf(error)}`);
+  let finishInputs: ReturnType<typeof beginInputs>;
   try {
     const options = { ...comparedOptions(choices), ...compared };
-    present = inputsOf(target, { options, salt, ownPaths: ownPaths.map((one) => resolve(one)) });
+    finishInputs = beginInputs(target, { options, salt, ownPaths: ownPaths.map((one) => resolve(one)) });
   } catch (error) {
-    return tell(`starting anew, because --resume cannot compare the code: ${messageOf(error)}`);
+    return cannotCompare(error);
   }
-  const { inputs } = present;
-  const last = "entry" in found ? unlessChanged(found, present) : found;
-  const { routes, bytes } = "entry" in last ? last : { routes: new SavedRoutes(), bytes: 0 };
-  const answered = "entry" in last ? applyAnswers(routes.byName, settingChangesOf(last.entry.inputs, inputs)) : [];
-  const { earlier } = routes;
-  if ("whyNot" in last) tell(`starting anew (${keptInWords(choices)}), because ${last.whyNot}`);
-  else tell(`resuming the last run (${keptInWords(choices)}): ${progressInWords(earlier, answered)}`);
-  const entry: RunEntry = {
-    type: "run",
-    format: 1,
-    target: { name: target.file.name, path },
-    kept: keptOf(choices),
-    salt,
-    inputs,
-  };
-  return {
-    command: path && resumeCommand(path, choices, target.updatesSnapshots),
-    notes:
-      earlier.routes.length > 0
-        ? [`--resume took ${trialsIn(earlier)} from ${counted(earlier.count, "earlier run")}`]
-        : [],
-    open() {
+  const decide = (present: Present): (() => ProgressLog) => {
+    const { inputs } = present;
+    const last = "entry" in found ? unlessChanged(found, present) : found;
+    const { routes, bytes } = "entry" in last ? last : { routes: new SavedRoutes(), bytes: 0 };
+    const answered = "entry" in last ? applyAnswers(routes.byName, settingChangesOf(last.entry.inputs, inputs)) : [];
+    const { earlier } = routes;
+    if ("whyNot" in last) tell(`starting anew (${keptInWords(choices)}), because ${last.whyNot}`);
+    else tell(`resuming the last run (${keptInWords(choices)}): ${progressInWords(earlier, answered)}`);
+    const kept = keptOf(choices);
+    const entry: RunEntry = { type: "run", format: 1, target: { name: target.file.name, path }, kept, salt, inputs };
+    const took = `--resume took ${trialsIn(earlier)} from ${counted(earlier.count, "earlier run")}`;
+    return () => {
       const append = progressWriter(join(directory, RUN_MARKS.progress), bytes);
       append([entry]);
-      return { earlier, append };
+      return { earlier, append, notes: earlier.routes.length > 0 ? [took] : [] };
+    };
+  };
+  let openLog: (() => ProgressLog | undefined) | undefined;
+  return {
+    command: path && resumeCommand(path, choices, target.updatesSnapshots),
+    open(images) {
+      try {
+        openLog ??= decide(finishInputs(images));
+      } catch (error) {
+        cannotCompare(error);
+        openLog = () => undefined;
+      }
+      return openLog();
     },
   };
 }
@@ -85,7 +90,7 @@ export function resumptionOf(
 function unlessChanged(last: LastRun, present: Present): LastRun | { readonly whyNot: string } {
   const settings = settingChangesOf(last.entry.inputs, present.inputs).filter((one) => !isAnswer(one));
   const names = [
-    ...differencesOf(last.entry.inputs, present),
+    ...present.changesSince(last.entry.inputs),
     ...settings.map(({ path }) => `\`${path.join(".")}\` of the target file`),
   ];
   return names.length === 0 ? last : { whyNot: `${fewNames(names)} changed since the last run` };

@@ -7,20 +7,19 @@ import { hash, scryptSync } from "node:crypto";
 import { isMap } from "../../core/json.ts";
 import { redacted, secretsOf } from "../../model/target/secrets.ts";
 import type { DescribedTarget } from "../../model/target/target.ts";
-import { changedVariable, type MigrationCode } from "../../service/migration/shell-variables.ts";
+import { beginFingerprint, changedKeys, type Fingerprint } from "../../service/inputs/fingerprint.ts";
 import { version } from "../package.ts";
-import { type ProjectFiles, projectFilesOf } from "./project-files.ts";
 
 type Hashes = Readonly<Record<string, string>>;
 
-export interface RunInputs extends ProjectFiles {
+export interface RunInputs extends Fingerprint {
   readonly version: string;
   /** The value of each command-line option, keyed by its flag. */
   readonly options: Hashes;
   /** A hash of each setting in the target file and its snapshots. Each key is the setting's path, as JSON. */
   readonly settings: Hashes;
-  /** A short hash of each environment variable. It shows a change, and is too short to identify a secret. */
-  readonly variables: Hashes;
+  /** A digest of the image of each compose service. */
+  readonly images?: Hashes | undefined;
 }
 
 /**
@@ -35,8 +34,8 @@ export interface SettingChange {
 
 export interface Present {
   readonly inputs: RunInputs;
-  /** The code to search for the names of environment variables that the service may read. */
-  readonly code: MigrationCode;
+  /** Lists the inputs that differ from those of an earlier run, except for the settings of the target file. */
+  changesSince(was: RunInputs): readonly string[];
 }
 
 interface Sources {
@@ -45,17 +44,17 @@ interface Sources {
   readonly salt: string;
 }
 
-/** Environment variables to ignore, because they differ between two terminals or two CI jobs. */
-const OF_SESSIONS =
-  /^(_|(OLD)?PWD|PATH|SHLVL|HOSTNAME|DISPLAY|BASH_ENV|TMPDIR|COLUMNS|LINES|NODE(_NAME)?|INIT_CWD|EDITOR|\w*COLOR\w*|((LC_)?TERM|TMUX|SSH_|XDG_|GITHUB_|RUNNER_|ACTIONS_|CI_|npm_|VITEST)\w*)$/;
 const LISTS_OF_TABLES = /^\["(tables","\w+|journeys",".*","logs)"\]$/;
 
-export function inputsOf(target: DescribedTarget, { options, ownPaths, salt }: Sources): Present {
-  const written = JSON.stringify(target.written);
-  const variables = Object.entries(process.env).filter(
-    ([name]) => /^\w+$/.test(name) && (!OF_SESSIONS.test(name) || written.includes(`\${env:${name}}`)),
-  );
-  const { texts, programs, ...files } = projectFilesOf(target, { salt, ownPaths });
+/**
+ * Call this before the run starts anything, and call its result once the service is installed and its images are built.
+ * Both throw if they cannot tell what the service uses.
+ */
+export function beginInputs(
+  target: DescribedTarget,
+  { options, ownPaths, salt }: Sources,
+): (images?: Hashes) => Present {
+  const finishFingerprint = beginFingerprint(target, { salt, ownPaths });
   // Use a slow hash, because the value may be a password.
   const slowHash = (text: string): string => scryptSync(text, salt, 6, { N: 2 ** 11 }).toString("base64url");
   const given = Object.entries(options).filter(([, value]) => value !== undefined && value !== false);
@@ -68,38 +67,29 @@ export function inputsOf(target: DescribedTarget, { options, ownPaths, salt }: S
       return [JSON.stringify(path.map(hidden)), value === "untested" ? value : digest];
     },
   );
-  const inputs = {
+  const own = {
     version,
     options: Object.fromEntries(given.map(([flag, value]) => [flag, String(value)])),
     settings: Object.fromEntries(settings),
-    variables: Object.fromEntries(
-      variables.map(([name, value]) => [name, hash("sha256", `${salt}${name}=${value}`).slice(0, 4)]),
-    ),
-    ...files,
   };
-  return { inputs, code: { settings: written, files: texts, project: [], trees: programs } };
-}
-
-/** Lists the inputs that differ between two runs, except for the settings of the target file. */
-export function differencesOf(was: RunInputs, { inputs: now, code }: Present): readonly string[] {
-  const [packageName] = changedKeys(was.packages, now.packages).filter((path) => path in was.packages);
-  // The service inherits our variables. Count only those that it may read, because each CI job has some of its own.
-  const variable = changedVariable(was.variables, now.variables, code);
-  return [
-    ...(was.version === now.version ? [] : ["the version of Idemproof"]),
-    ...changedKeys(was.options, now.options),
-    ...changedKeys(was.files, now.files),
-    ...(packageName ? [packageName] : []),
-    ...(variable ? [`the variable ${variable}`] : []),
-  ];
+  return (images) => {
+    if (target.file.start === undefined) throw new Error("Idemproof does not start this service");
+    if (target.file.start.compose && !images) throw new Error("the service runs in images that may have been rebuilt");
+    const { fingerprint, changesSince } = finishFingerprint();
+    const changesOf = (was: RunInputs): readonly string[] => [
+      ...changedKeys(was.options, own.options),
+      ...changesSince(was),
+      ...changedKeys(was.images ?? {}, images ?? {}).map((name) => `the image of ${name}`),
+    ];
+    return {
+      inputs: { ...own, ...fingerprint, images },
+      changesSince: (was) => (was.version === version ? changesOf(was) : ["the version of Idemproof"]),
+    };
+  };
 }
 
 export function settingChangesOf({ settings: was }: RunInputs, { settings: now }: RunInputs): readonly SettingChange[] {
   return changedKeys(was, now).map((key) => ({ path: JSON.parse(key), was: was[key], now: now[key] }));
-}
-
-function changedKeys(was: Hashes, now: Hashes): readonly string[] {
-  return Object.keys({ ...was, ...now }).filter((key) => was[key] !== now[key]);
 }
 
 function settingsIn(value: unknown, path: readonly string[]): readonly (readonly [readonly string[], unknown])[] {

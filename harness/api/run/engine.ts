@@ -98,7 +98,7 @@ export type RunningEnvironments = ReadonlyMap<StageName, RunningTarget>;
  */
 export function run(described: Target, scenarios: readonly Scenario[], given: RunOptions): Promise<Judgement> {
   const { target, notes } = withoutQueries(described);
-  const options = { ...given, notes: [...notes, ...(given.notes ?? []), ...(given.resumption?.notes ?? [])] };
+  const options = { ...given, notes: [...notes, ...(given.notes ?? [])] };
   // A plain run adds nothing, because `init` has announced a maximum number of requests.
   const used = options.isPlain ? {} : { ...proxiesOf(target, scenarios), showsChanges: true };
   return withSecondTry(target, { ...options, used }, (check) => runOnce(target, scenarios, options, check));
@@ -161,7 +161,7 @@ async function record(
 ): Promise<Judgement> {
   const clockSetMs = watchWallClock();
   await using journal = new Journal(path, given.onEvent);
-  const progressLog = given.resumption?.open();
+  const progressLog = given.resumption?.open(environments.first[1].target.images);
   const numbering = numberingAfter(progressLog?.earlier);
   const stageOf = stageMaker(target, journal, secrets, given, numbering);
   const later = environments.others.then((others) => others.map(stageOf));
@@ -181,7 +181,7 @@ async function record(
   // Reads the rules once, so that rows from the calibration requests do not count for a scenario.
   await Promise.all(stages.map(({ state, signal }) => state.rules?.look(signal)));
   const options = fitRun(given, found.fit);
-  const notes = [...(given.notes ?? []), ...found.notes];
+  const notes = [...(given.notes ?? []), ...(progressLog?.notes ?? []), ...found.notes];
   const run = runFactsOf(first, { ...options, seed: options.size.seed, found: { ...found, notes } });
   journal.record({ type: "run", format: 1, at: first.now(), run });
   const earlier = progressLog?.earlier;

@@ -1,5 +1,5 @@
 import { existsSync } from "node:fs";
-import { mkdtemp, readFile, rm } from "node:fs/promises";
+import { mkdtemp, readFile, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, expect, test } from "vitest";
@@ -35,7 +35,7 @@ test("a correct target, a broken one, and one that does not start stand in one t
   for (const [, file = "", id] of places) expect(await read("three", file)).toContain(`id="${id}"`);
 });
 
-test("--resume keeps a finished run until its target file or its options change", async () => {
+test("--resume keeps a finished run until its target file, its code, or its options change", async () => {
   const startOf = async (version: string, ...args: string[]) => {
     const path = await target("resumed", { versions: { shop: version } });
     const { code, stdout, stderr } = await matrix("again", path, "--resume", "--json", ...args);
@@ -46,7 +46,10 @@ test("--resume keeps a finished run until its target file or its options change"
   expect(await startOf("1")).toBe(first);
   const second = await startOf("2");
   expect(second).not.toBe(first);
-  expect(await startOf("2", "--only", "missing-key")).not.toBe(second);
+  await writeFile(join(directory, "resumed", "added.mjs"), "");
+  const third = await startOf("2");
+  expect(third).not.toBe(second);
+  expect(await startOf("2", "--only", "missing-key")).not.toBe(third);
 });
 
 test("a mistake in the last target is reported before the first one runs", async () => {

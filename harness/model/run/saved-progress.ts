@@ -115,6 +115,8 @@ export interface EarlierRuns {
 
 export interface ProgressLog {
   readonly earlier: EarlierRuns;
+  /** What the report says about the earlier runs. */
+  readonly notes?: readonly string[];
   /** Appends entries to the progress file. It returns once the operating system has received them. */
   append(entries: readonly ProgressEntry[]): void;
 }
@@ -122,7 +124,10 @@ export interface ProgressLog {
 export interface Resumption {
   /** The command that continues this run. Absent if the run was not started from a target file. */
   readonly command: string | undefined;
-  readonly notes: readonly string[];
-  /** Opens the progress file. A second call, made when the run starts over, discards what this run has saved so far. */
-  open(): ProgressLog;
+  /**
+   * Compares the inputs with those of the last run, and opens the progress file. Call it when the service is up, with
+   * the digests of its images. A second call, made when the run starts over, discards what this run has saved so far.
+   * Returns undefined if the inputs cannot be compared.
+   */
+  open(images?: Readonly<Record<string, string>>): ProgressLog | undefined;
 }

@@ -2,6 +2,7 @@
  * Builds and pulls the images of a stack, once per run. Builds get tags of their own, so the developer's tags never
  * change.
  */
+import { hash, randomUUID } from "node:crypto";
 import { writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { LABEL } from "../containers/container.ts";
@@ -15,6 +16,8 @@ export interface Image {
   readonly tag: string;
   readonly isBuilt: boolean;
   readonly config: ImageConfig;
+  /** Changes with the layers and the settings of the image. Its id does not serve, because each run adds a label. */
+  readonly digest: string;
 }
 
 /** The image of each service, by service name. */
@@ -58,8 +61,10 @@ export async function provideImages(
     await runCommand(context, `the build of ${builders.join(", ")}`, [...compose, "build", ...builders], log);
   }
   const images = sources.map(async ({ name, builder, tag }) => {
-    const { Config } = await context.engine.getImage(tag).inspect();
-    return [name, { tag, isBuilt: builder !== undefined, config: Config ?? {} }] as const;
+    const { Config, RootFS } = await context.engine.getImage(tag).inspect();
+    const { Labels: _labels, Image: _parent, ...settings } = { Labels: null, Image: null, ...Config };
+    const digest = hash("sha256", JSON.stringify([RootFS ?? randomUUID(), settings])).slice(0, 16);
+    return [name, { tag, isBuilt: builder !== undefined, config: Config ?? {}, digest }] as const;
   });
   return Object.fromEntries(await Promise.all(images));
 }

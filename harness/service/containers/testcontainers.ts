@@ -48,7 +48,7 @@ export interface Engine {
     readonly port?: string | number;
     demuxStream(stream: Readable, output: Writable, errors: Writable): void;
   };
-  getImage(name: string): { inspect(): Promise<{ readonly Config?: ImageConfig }> };
+  getImage(name: string): { inspect(): Promise<{ readonly Config?: ImageConfig; readonly RootFS?: object }> };
   createContainer(options: object): Promise<unknown>;
   listContainers(options: object): Promise<readonly { readonly Id: string }[]>;
   getContainer(id: string): EngineContainer;

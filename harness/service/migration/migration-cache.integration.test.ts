@@ -124,7 +124,18 @@ test("a package or an editable library that changes but keeps its size is migrat
   expect(await start()).toBe("unoFAR!");
 });
 
-test("with a scope, new times and variables do not count, but contents and the scope do", async () => {
+test("a package that only another package loads is an input", async () => {
+  for (const name of ["tool", "schema"]) await mkdir(join(folder, "node_modules", name), { recursive: true });
+  await write("node_modules/tool/index.js", 'module.exports = require("schema")');
+  await write("node_modules/schema/index.js", 'module.exports = "one"');
+  await write("migrate.mjs", MIGRATE.replace('texts.join("+")', '(await import("tool")).default'));
+  const start = starter({ SLOW_MS: "2100" }, { migrate: "node migrate.mjs" });
+  expect([await start(), await start()], warnings.join()).toEqual(["one!", "one"]);
+  await write("node_modules/schema/index.js", 'module.exports = "uno"');
+  expect(await start()).toBe("uno!");
+});
+
+test("with a scope, new times and a new job do not count, but contents, variables, and the scope do", async () => {
   vi.stubEnv("IDEMPROOF_CACHE_SCOPE", "one");
   const start = starter({ SLOW_MS: "2100", EXTRA: join(outside, "extra/seed") }, { migrate: "node migrate.mjs" });
   expect(await start()).toBe("one+far!");
@@ -135,6 +146,8 @@ test("with a scope, new times and variables do not count, but contents and the s
   expect(await start()).toBe("one+FAR!");
   vi.stubEnv("IDEMPROOF_CACHE_SCOPE", "two");
   expect(await start()).toBe("one+FAR!");
+  vi.stubEnv("FLAVOUR", " strict");
+  expect(await start()).toBe("one+FAR strict!");
 });
 
 test("with `cache: false`, each run migrates", async () => {

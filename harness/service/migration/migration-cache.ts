@@ -5,16 +5,23 @@ import { basename, dirname } from "node:path";
 import { escaped } from "../../core/escaped.ts";
 import { messageOf } from "../../core/fail.ts";
 import { warn } from "../../core/warning.ts";
-import { migrationOf } from "../../model/target/target-start.ts";
+import { migrationOf, templatesOf } from "../../model/target/target-start.ts";
+import { isByproduct } from "../inputs/byproducts.ts";
+import { outsideInputsOf, packageFoldersAmong } from "../inputs/outside-inputs.ts";
+import {
+  changedVariable,
+  shortVariableDigests,
+  type VariableDigests,
+  variableDigests,
+} from "../inputs/shell-variables.ts";
+import { digestOfIdemproof, digestsOfTree, type PartDigest, type Tree } from "../inputs/tree-digests.ts";
 import type { Reaper } from "../process/reaper.ts";
-import { isWithin } from "../sandbox/paths.ts";
 import type { ProjectCopy } from "../sandbox/project-copy.ts";
 import { sayOnce } from "../sandbox/say-once.ts";
 import { cachedFileOf, hasArchives, isUnpacked, pack, readNote, writeNote } from "./archives.ts";
 import { type CopyEntries, entriesIn } from "./copy-entries.ts";
 import { digestOfInputs } from "./inputs.ts";
-import { isByproduct, pathsNamedBy, programsIn, stampOfTree, treeAround } from "./outside-code.ts";
-import { cacheScope, digestOfTree, withoutRoot, withRoot } from "./portable-inputs.ts";
+import { cacheScope, withoutRoot, withRoot } from "./portable-inputs.ts";
 import {
   type CopyUse,
   hasProjectChanges,
@@ -23,15 +30,7 @@ import {
   makeStateFolder,
   partsOf,
 } from "./saved-state.ts";
-import { changedVariable, variableDigests } from "./shell-variables.ts";
-import {
-  changedSince,
-  digestOfUsed,
-  portableDigestOfUsed,
-  type UsedInputs,
-  usedInputsOf,
-  withPaths,
-} from "./used-inputs.ts";
+import { changedSince, digestsOfUsed, type UsedInputs, usedInputsOf, withPaths } from "./used-inputs.ts";
 
 /**
  * A migration's inputs are detected for caching only if it takes at least this long. Otherwise the search is not worth
@@ -120,7 +119,7 @@ export class MigrationCache {
         ? `it may read the variable ${escaped(this.#changedVariable)}, which has changed in your shell`
         : existsSync(note)
           ? "a file or a package that it uses has changed"
-          : "a key of `start` or the date has changed";
+          : "a key of `start`, the date, or Idemproof has changed";
     const advice = this.#scope === undefined ? "" : ". With start.migrate.inputs, only the files that you name count";
     // Usually a file has changed, which needs no action. So show that reason only as a progress step.
     const say = this.#changedVariable !== undefined || advice ? sayOnce : this.#options.onStep;
@@ -151,7 +150,8 @@ export class MigrationCache {
     const noted = (await readNote(this.#noteOfInputs(copy, env))) as UsedInputs | undefined;
     if (noted === undefined || (noted.onlyAt ?? copy.root) !== copy.root) return undefined;
     const used = withPaths(noted, (path) => withRoot(path, copy.root));
-    const archive = await this.#archiveOfUsed(used, copy, env);
+    const { trees, digests } = this.#outsideInputs(used, copy);
+    const archive = this.#archiveOfUsed(used, digests, copy, env);
     if (!existsSync(archive)) return undefined;
     const code = {
       settings: JSON.stringify([this.#command, this.#options.start.files, this.#options.start.beside]),
@@ -159,14 +159,14 @@ export class MigrationCache {
       project: [...(this.#before ?? [])].flatMap(([path, { kind }]) =>
         kind === "file" && !isByproduct(path) ? path : [],
       ),
-      trees: [...used.trees, ...this.#outsideCode(copy)],
+      trees,
     };
     const { start, isFirstLook } = this.#options;
     const counted = Object.entries(start.env).filter(
       ([name, value]) => !isFirstLook || name in env || !OF_REQUESTS.test(`${name}=${value}`),
     );
     if (changedVariable(comparable(env), comparable(Object.fromEntries(counted)), code) !== undefined) return undefined;
-    this.#changedVariable = used.variables && changedVariable(used.variables, variableDigests(), code);
+    this.#changedVariable = used.variables && changedVariable(used.variables, this.#variables, code);
     return this.#changedVariable === undefined ? archive : undefined;
   }
 
@@ -180,13 +180,17 @@ export class MigrationCache {
   }
 
   async #archiveAfter(use: CopyUse, copy: ProjectCopy, folder: string): Promise<string> {
+    const { start } = this.#options;
+    const settings = [this.#command, ...Object.values(start.env), ...Object.values(templatesOf(start))];
+    const searchPaths = [process.env["PYTHONPATH"], process.env["NODE_PATH"], process.env["CLASSPATH"]];
     const used = {
-      ...usedInputsOf(use, copy, pathsNamedBy(this.#command, this.#options.start)),
+      ...usedInputsOf(use, copy, [...settings, ...searchPaths].join("\n")),
       ...(hasProjectChanges(folder) && { onlyAt: copy.root }),
-      ...(this.#scope === undefined && { variables: variableDigests() }),
+      variables: this.#variables,
     };
-    const archive = await this.#archiveOfUsed(used, copy);
-    const changed = changedSince([...used.files, ...used.trees, ...this.#outsideCode(copy)], copy.beganMs);
+    const { digests } = this.#outsideInputs(used, copy);
+    const archive = this.#archiveOfUsed(used, digests, copy);
+    const changed = changedSince(used, digests, copy.beganMs);
     if (changed !== undefined) throw new Error(`its input ${changed} changed while it ran`);
     await writeNote(
       this.#reaper,
@@ -202,22 +206,31 @@ export class MigrationCache {
     return cachedFileOf(file.name, [...this.#settings(), await digestOfInputs(directory, inputs)]);
   }
 
-  async #archiveOfUsed(used: UsedInputs, copy: ProjectCopy, env?: object): Promise<string> {
-    const { file } = this.#options;
-    const [note, code, entries] = [this.#noteOfInputs(copy, env), this.#outsideCode(copy), this.#before ?? new Map()];
-    if (this.#scope === undefined)
-      return cachedFileOf(file.name, [note, used.variables, code.map(stampOfTree), await digestOfUsed(used, entries)]);
-    return cachedFileOf(file.name, [
-      basename(note),
-      used.onlyAt,
-      code.map((tree) => digestOfTree(tree, copy.root)),
-      portableDigestOfUsed(used, entries, copy.root),
-    ]);
+  #archiveOfUsed(used: UsedInputs, outside: readonly PartDigest[], copy: ProjectCopy, env?: object): string {
+    const digests = digestsOfUsed(used, outside, this.#before ?? new Map(), copy.root);
+    const note = basename(this.#noteOfInputs(copy, env));
+    return cachedFileOf(this.#options.file.name, [note, used.onlyAt, used.variables, digests]);
   }
 
-  #outsideCode({ copied }: ProjectCopy): readonly string[] {
-    const named = pathsNamedBy(this.#command, this.#options.start).filter((path) => !isWithin(path, copied));
-    return [...new Set([...named.map(treeAround), ...programsIn(this.#command)])];
+  /** A package loads other packages from the user's folder, where the access times of the copy show nothing. So all count. */
+  #outsideInputs(used: UsedInputs, copy: ProjectCopy): { trees: readonly Tree[]; digests: readonly PartDigest[] } {
+    const { trees } = outsideInputsOf({
+      ...copy,
+      commands: [this.#command],
+      start: this.#options.start,
+      sources: used.files,
+      packages: packageFoldersAmong([...(this.#before?.keys() ?? [])], copy),
+      more: used.trees,
+      comparesSources: false,
+    });
+    return { trees, digests: trees.flatMap((tree) => digestsOfTree(tree, copy.root)) };
+  }
+
+  /** A shared cache moves between home folders, and other people may read it. */
+  get #variables(): VariableDigests {
+    if (this.#scope === undefined) return variableDigests();
+    const { HOME: _, ...others } = shortVariableDigests();
+    return others;
   }
 
   /**
@@ -251,6 +264,7 @@ export class MigrationCache {
         start.skipMigrations,
         file.versions,
         Boolean(sandbox?.copy),
+        digestOfIdemproof(),
       ],
       partsOf(this.#reaper, this.#options).map(({ name, madeFrom }) => [name, madeFrom]),
     ];

@@ -3,17 +3,19 @@
  * read, which folders it listed, and which links it followed.
  */
 
-import { createHash } from "node:crypto";
+import { statSync } from "node:fs";
 import { basename, dirname } from "node:path";
+import { isByproduct } from "../inputs/byproducts.ts";
+import { namesProjectPath } from "../inputs/named-paths.ts";
+import type { VariableDigests } from "../inputs/shell-variables.ts";
+import { digestOfFiles, type PartDigest } from "../inputs/tree-digests.ts";
+import { fileText } from "../machine/files.ts";
 import { isWithin, withoutLinks, withParents } from "../sandbox/paths.ts";
 import type { ProjectCopy } from "../sandbox/project-copy.ts";
 import { keepsAccessTimes } from "./access-times.ts";
 import type { CopyEntries } from "./copy-entries.ts";
-import { digestOfInputs } from "./inputs.ts";
-import { filesIn, isByproduct, pathsNamedIn, stampOfTree, treeAround } from "./outside-code.ts";
-import { digestOfTree, withoutRoot } from "./portable-inputs.ts";
+import { withoutRoot } from "./portable-inputs.ts";
 import type { CopyUse } from "./saved-state.ts";
-import type { VariableDigests } from "./shell-variables.ts";
 
 /** The inputs that a migration used. Paths refer to the original project, not to its copy. */
 export interface UsedInputs {
@@ -21,7 +23,7 @@ export interface UsedInputs {
   readonly files: readonly string[];
   /** The folders whose listings are inputs, because a lookup of a missing file leaves no access time. */
   readonly folders: readonly string[];
-  /** Packages and other code that are outside the project's copy, or only symlinked into it. */
+  /** The ends of the links that it followed out of the project's copy. */
   readonly trees: readonly string[];
   /** Set if the result changes project files by absolute path. It is then valid only for a project at this root. */
   readonly onlyAt?: string;
@@ -29,26 +31,24 @@ export interface UsedInputs {
   readonly variables?: VariableDigests;
 }
 
-/** Lock files always count as inputs, to cover the packages that other packages load. */
+/** Lock files always count as inputs, to cover the packages that a tool such as Go or Maven keeps elsewhere. */
 const LOCK_FILE = /\/(\.?package-lock\.json|pnpm-lock\.yaml|[\w-]+\.lock|requirements[\w-]*\.txt|go\.sum|pom\.xml)$/;
 /**
  * Python files count only if they were read: Python lists a folder to import from it, but always reads what it imports.
  */
 const NEVER_BUILT = /\.py$/;
 
-/**
- * Derives a migration's inputs from the access times in the project's copy. `named` lists the paths that its commands
- * mention.
- */
-export function usedInputsOf({ before, after }: CopyUse, copy: ProjectCopy, named: readonly string[]): UsedInputs {
+/** Derives a migration's inputs from the access times in the project's copy. `settings` has its command and variables. */
+export function usedInputsOf({ before, after }: CopyUse, copy: ProjectCopy, settings: string): UsedInputs {
   const ofKind = (kind: string) => [...before].flatMap(([path, entry]) => (entry.kind === kind ? path : []));
   const isUsed = (path: string): boolean => after.get(path)?.isUsed ?? true;
   const isInProject = (path: string): boolean => isWithin(path, copy.copied);
   // Count only unchanged files. A replaced or removed file looks used, but does not prove that the command read from
   // the copy.
   const read = ofKind("file").filter((path) => isUsed(path) && after.get(path)?.stamp === before.get(path)?.stamp);
-  const ofScripts = pathsNamedIn(read.filter((path) => path.endsWith(".sh")));
-  const isBlind = !keepsAccessTimes(copy.base) || read.length === 0 || [...named, ...ofScripts].some(isInProject);
+  const ofScripts = read.filter((path) => path.endsWith(".sh")).map(fileText);
+  const isBlind =
+    !keepsAccessTimes(copy.base) || read.length === 0 || namesProjectPath([settings, ...ofScripts].join("\n"), copy);
   const listed = new Set(ofKind("folder").filter((path) => isBlind || isUsed(path)));
   // All files in a listed folder count, because a build tool reads only those whose times have changed.
   const mayBeUsed = (path: string): boolean =>
@@ -57,28 +57,22 @@ export function usedInputsOf({ before, after }: CopyUse, copy: ProjectCopy, name
   const ends = ofKind("link").flatMap((path) =>
     (isBlind && isInProject(path)) || isUsed(path) ? withoutLinks(copy.base + path) : [],
   );
-  const outside = pathsNamedIn(files).filter((path) => !isInProject(path));
   return {
     files,
     folders: [...new Set([...listed, ...files.map(dirname).flatMap(withParents)])].filter(
       (one) => isInProject(one) && !isByproduct(one),
     ),
-    trees: [...new Set([...ends, ...outside.map(treeAround)])].filter(
-      (end) => !isWithin(end, [copy.base]) && !isByproduct(end),
-    ),
+    trees: [...new Set(ends)].filter((end) => !isWithin(end, [copy.base]) && !isByproduct(end)),
   };
 }
 
-/** `entries` must come from a fresh copy. Throws if an input is missing. */
-export async function digestOfUsed({ files, folders, trees }: UsedInputs, entries: CopyEntries): Promise<string> {
-  const stamps = trees.map((tree) => [tree, stampOfTree(tree)]);
-  return digestOf([await digestOfInputs("/", files), namesIn(folders, entries), stamps]);
-}
-
-/** Like `digestOfUsed`, for a cache that moves between machines. */
-export function portableDigestOfUsed(used: UsedInputs, entries: CopyEntries, root: string): string {
-  const names = namesIn(used.folders, entries).map((path) => withoutRoot(path, root));
-  return digestOf([names, [...used.files, ...used.trees].map((path) => digestOfTree(path, root))]);
+/** `entries` must come from a fresh copy. The result is the same wherever the project's `root` lies. */
+export function digestsOfUsed(used: UsedInputs, outside: readonly PartDigest[], entries: CopyEntries, root: string) {
+  return [
+    digestOfFiles(used.files, root, root),
+    namesIn(used.folders, entries).map((path) => withoutRoot(path, root)),
+    outside.map(({ path, digest }) => [withoutRoot(path, root), digest]),
+  ];
 }
 
 export function withPaths(used: UsedInputs, changed: (path: string) => string): UsedInputs {
@@ -91,14 +85,13 @@ function namesIn(folders: readonly string[], entries: CopyEntries): readonly str
   return [...entries.keys()].filter((path) => counted.has(dirname(path)) && !isByproduct(path)).sort();
 }
 
-function digestOf(found: readonly unknown[]): string {
-  return createHash("sha256").update(JSON.stringify(found)).digest("hex");
-}
-
 /** The name of an input that the user has changed since the copy was made. */
-export function changedSince(paths: readonly string[], sinceMs: number): string | undefined {
-  for (const root of paths) {
-    for (const { path, ctimeMs } of filesIn(root)) if (ctimeMs > sinceMs) return basename(path);
-  }
-  return undefined;
+export function changedSince(
+  { files }: UsedInputs,
+  outside: readonly PartDigest[],
+  sinceMs: number,
+): string | undefined {
+  const path =
+    files.find((one) => statSync(one).ctimeMs > sinceMs) ?? outside.find(({ changedMs }) => changedMs > sinceMs)?.path;
+  return path && basename(path);
 }

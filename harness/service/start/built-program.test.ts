@@ -1,13 +1,15 @@
 import { mkdirSync, readdirSync, rmSync, utimesSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
-import { expect, test } from "vitest";
+import { afterEach, expect, test, vi } from "vitest";
 import { temporaryFiles } from "../../dev/testing/temporary-files.ts";
 import { readTarget } from "../../target-file/target-file.ts";
-import { checkUnbuilt, dateBack, hasBuildStep, whyBuild } from "./built-program.ts";
+import { checkUnbuilt, dateBack, hasBuildStep, markBuilt, whyBuild } from "./built-program.ts";
 
 const TARGET = `name: shop
 start: { install: mvn package, command: "java \${port}", ready: GET / }
 journeys: { smoke: { command: node smoke.mjs } }`;
+
+afterEach(() => void vi.unstubAllEnvs());
 
 async function builtProject() {
   const root = await temporaryFiles({ "pom.xml": "", "src/A.java": "", "src/build/a.txt": "", "target/a-1.jar": "" });
@@ -44,6 +46,21 @@ test("an edit during a build leads to another build", async () => {
   const { root, reason } = await builtProject();
   dateBack(join(root, "target/a-*.jar"), 999_000);
   expect(reason()).toContain("is newer");
+});
+
+test("an edit of a package, or a variable that it reads, leads to a build", async () => {
+  const { root, target, reason } = await builtProject();
+  vi.stubEnv("XDG_CACHE_HOME", await temporaryFiles({}));
+  const file = join(root, "node_modules/bundled/index.js");
+  mkdirSync(dirname(file), { recursive: true });
+  writeFileSync(file, "process.env.LOCK_KEYS");
+  expect(reason()).toBe("bundled is newer than the program");
+  markBuilt(target, join(root, "target/a-*.jar"), Date.now());
+  expect(reason()).toBeNull();
+  vi.stubEnv("LOCK_KEYS", "false");
+  expect(reason()).toBe("the variable LOCK_KEYS changed since the last build");
+  writeFileSync(file, "true");
+  expect(reason()).toBe("node_modules/bundled changed since the last build");
 });
 
 test("a program without a build step is refused only if its code is newer", async () => {

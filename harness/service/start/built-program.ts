@@ -1,4 +1,4 @@
-/** Implements `start.built`. Like `make`, it builds the program only if a source file is newer. */
+/** Implements `start.built`. Like `make`, it builds the program only if a source file is newer, or another input has changed. */
 
 import { spawnSync } from "node:child_process";
 import { existsSync, readdirSync, statSync, utimesSync } from "node:fs";
@@ -10,6 +10,7 @@ import { TOOL_LIMIT } from "../machine/program.ts";
 import { holdsOnlyRuns, isSavedOutput, isTargetFile } from "../own-files.ts";
 import { extentOf } from "../sandbox/copy-extent.ts";
 import { isWithin, withParents } from "../sandbox/paths.ts";
+import { noteBuild, whyBuildAgain } from "./build-note.ts";
 import { pathsMatching } from "./file-pattern.ts";
 
 /** The most files and folders to scan. More would delay each run by seconds. */
@@ -70,9 +71,14 @@ export function whyBuild(target: Target, built: string): string | null {
   if (target.file.start?.install?.includes("node_modules") && !hasPackages) return "node_modules does not exist";
   const builtMs = Math.min(...programs.map((path) => statSync(path).mtimeMs));
   const source = newerSource(target, programs, builtMs, () => true);
-  return source === undefined
-    ? "the project has too many files to compare"
-    : source && `${source} is newer than ${built}`;
+  if (source === undefined) return "the project has too many files to compare";
+  return source ? `${source} is newer than ${built}` : whyBuildAgain(target, programs, builtMs);
+}
+
+/** Call this after a successful build that began at `beganMs`. */
+export function markBuilt(target: Target, program: string, beganMs: number): void {
+  dateBack(program, beganMs);
+  noteBuild(target, programsAt(program));
 }
 
 /** Null: no source is newer. Undefined: the project has too many files to tell. */

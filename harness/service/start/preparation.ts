@@ -16,7 +16,7 @@ import { Reaper } from "../process/reaper.ts";
 import { buildSandbox } from "../sandbox/build-sandbox.ts";
 import type { ProjectCopy } from "../sandbox/project-copy.ts";
 import { sayOnce } from "../sandbox/say-once.ts";
-import { checkUnbuilt, dateBack, hasBuildStep, whyBuild } from "./built-program.ts";
+import { checkUnbuilt, dateBack, hasBuildStep, markBuilt, whyBuild } from "./built-program.ts";
 import { withConfigFiles } from "./config-files.ts";
 import { checkMigrations } from "./omitted-migrations.ts";
 import { runStep, type StepOptions } from "./start-step.ts";
@@ -112,7 +112,7 @@ async function installUnlessBuilt(target: Target, options: InstallOptions): Prom
     dateBack(program, 0);
     throw error;
   });
-  dateBack(program, beganMs);
+  markBuilt(target, program, beganMs);
 }
 
 /** The installation gets no environment-specific variables. With `copy`, it runs there, and always in a sandbox. */

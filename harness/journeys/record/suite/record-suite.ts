@@ -20,7 +20,7 @@ import { schemaDigestOf } from "./database/test-rows.ts";
 import type { Harvest } from "./harvest.ts";
 import { type Replayed, replay } from "./replay/replay.ts";
 import { runSuite } from "./run-suite.ts";
-import { SavedHarvest } from "./saved-harvest.ts";
+import { NONE_FITS, SavedHarvest } from "./saved-harvest.ts";
 import { SuiteFailure } from "./suite-failure.ts";
 
 const REASONS_MAX = 5;
@@ -28,6 +28,7 @@ const ERROR_CHARACTERS_MAX = 300;
 
 /** The environments of a run share one run of the suite. */
 const newHarvests = new WeakMap<JourneyFile, Promise<Harvest>>();
+const savedFiles = new WeakMap<JourneyFile, SavedHarvest>();
 
 export async function recordSuite(
   service: JourneyContext,
@@ -37,12 +38,15 @@ export async function recordSuite(
   start: Checkpoint,
 ): Promise<RecordedTest> {
   const journey = service.target.file.journeys?.[name] as JourneyFile;
-  const file = new SavedHarvest(service.target, name);
+  const file = remembered(savedFiles, journey, () => new SavedHarvest(service.target, name));
   const play = (one: Harvest) => replay(one, service, target, start, PAUSES_MS[pauses]);
-  const harvestAgain = (): Promise<Harvest> => remembered(newHarvests, journey, () => newHarvest(service, name));
+  const harvestAgain = (reason: string) => remembered(newHarvests, journey, () => newHarvest(service, name, reason));
   const url = service.running.databases["postgres"];
-  const saved = newHarvests.has(journey) ? undefined : await file.read();
-  let harvest = saved && saved.schema === (await schemaDigestOf(url)) ? saved : await harvestAgain();
+  const saved = newHarvests.has(journey) ? NONE_FITS : await file.read();
+  const fits = typeof saved !== "string" && saved.schema === (await schemaDigestOf(url));
+  let harvest = fits
+    ? saved
+    : await harvestAgain(typeof saved === "string" ? saved : `${NONE_FITS}: the schema changed`);
   if (harvest === saved)
     service.trialWatch?.tell(
       `using the saved requests of the suite ${name}, because no file of the project has changed`,
@@ -50,7 +54,7 @@ export async function recordSuite(
   let played = await play(harvest);
   // A session may have expired, or the service may now expect other requests.
   if (harvest.accepted?.some((route) => !routesIn(played).includes(route))) {
-    harvest = await harvestAgain();
+    harvest = await harvestAgain(NONE_FITS);
     played = await play(harvest);
   }
   const { exchanges, gaps } = played;
@@ -88,6 +92,7 @@ function routesIn({ exchanges }: Replayed): readonly string[] {
 async function newHarvest(
   { target: whole, running, secrets, signal, trialWatch }: JourneyContext,
   name: string,
+  reason: string,
 ): Promise<Harvest> {
   const { start } = whole.file;
   if (start === undefined || running.folder === undefined)
@@ -95,7 +100,7 @@ async function newHarvest(
   const tell = (progress: string): void => trialWatch?.tell(progress);
   const target = { ...whole, file: { ...whole.file, start: { ...start, replicas: 1 } } };
   const logs = join(running.folder.logs, `suite-${encodeURIComponent(name)}`);
-  tell(`running the suite ${name}, because no saved requests fit its tests and the service`);
+  tell(`running the suite ${name}, because ${reason}`);
   return withSuiteDatabase(running.databaseBackend ?? EMBEDDED, async (database) => {
     const options = {
       ...database.options,

@@ -1,6 +1,7 @@
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import { temporaryFiles } from "../../dev/testing/temporary-files.ts";
+import { partsOfTree } from "./file-tree.ts";
 import { changedVariable } from "./shell-variables.ts";
 
 test.each<[string, boolean, Record<string, string>]>([
@@ -25,6 +26,12 @@ test.each<[string, boolean, Record<string, string>]>([
   ["LAST", true, { "package/tool.py": 'os.environ.get("LAST")' }],
   ["LAST", true, { "package/tool.js": "const {\n  LAST,\n  FIRST = 1,\n} = process.env;" }],
   ["LAST", true, { "package/tool": "\0FIRST\0LAST\0" }],
+  ["LOCK_KEYS", true, { "package/settings.py": "class S(BaseSettings):\n  lock_keys: bool" }],
+  ["LOCK_KEYS", false, { "package/table.py": "def lock_keys(): pass" }],
+  ["SHOP_LOCK_KEYS", true, { "used.py": 'Settings(_env_prefix="shop_")' }],
+  ["WT_SESSION", false, { "package/colors.js": "process.env.WT_SESSION" }],
+  ["TERMS_VERSION", true, { "package/index.js": "process.env.TERMS_VERSION" }],
+  ["GITHUB_HOOK_SECRET", true, { "used.py": 'os.environ.get("GITHUB_HOOK_SECRET")' }],
   ["PGOPTIONS", true, {}],
 ])("a change of %s renews the migration: %s, with %j", async (name, isRead, texts) => {
   const root = await temporaryFiles(texts);
@@ -33,7 +40,7 @@ test.each<[string, boolean, Record<string, string>]>([
     settings: "",
     project,
     files: project.filter((one) => one.includes("/used")),
-    trees: [join(root, "package")],
+    trees: [{ root, parts: partsOfTree(join(root, "package")) }],
   };
   expect(changedVariable({ [name]: "one" }, {}, code)).toBe(isRead ? name : undefined);
   expect(changedVariable({ [name]: "one" }, { [name]: "one" }, code)).toBeUndefined();
