@@ -49,6 +49,7 @@ function shop(fields: Readonly<Record<string, string>> = {}, path = "/orders"): 
     urls: [`http://127.0.0.1:${(server.address() as AddressInfo).port}`],
     operations: { order: { request: { method: "POST", path, body }, success: [201], outcome: ["/amount"] } },
     effects: { http: "GET /ledger", rows: "/rows", columns: { operation: "/reference" } },
+    contract: "strict",
   };
 }
 

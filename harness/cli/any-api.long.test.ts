@@ -41,6 +41,7 @@ function fileOf(url: string, traits: readonly Trait[], pending: object): object 
       },
     },
     contract: {
+      extends: "strict",
       replay: { body: traits.includes("jobs") ? "current-state" : "verbatim", marker: null, headers: [] },
       stored: { validation: ["released"] },
     },

@@ -100,11 +100,11 @@ test.each([0, 2])("an operation that works only %i times stops the run", async (
   expect([code, output], output).toEqual([2, expect.stringContaining("sold out")]);
 });
 
-test("operations without a watched effect pass only without `undecided: inconclusive`, also in a matrix", async () => {
+test("operations without a watched effect pass only with `undecided: warn`, also in a matrix", async () => {
   await using shop = await shopServer();
   const directory = await temporaryFiles({
-    "lenient.yaml": targetAt(shop.url),
-    "careful.yaml": targetAt(shop.url, { name: "careful", tables: { undecided: "inconclusive" } }),
+    "lenient.yaml": targetAt(shop.url, { tables: { undecided: "warn" } }),
+    "careful.yaml": targetAt(shop.url, { name: "careful" }),
     "down.yaml": targetAt("", {
       name: "down",
       urls: undefined,

@@ -50,6 +50,8 @@ operations:
       body: { id: "\${operation}", note: "\${env:SHOP_NOTE}", shop: "\${env:SHOP_ID}", card: { number: "${CARD}" } }
     success: [201]
     outcome: [/card/number]
+contract: strict
+tables: { undecided: warn }
 redact: [/card/number, /told/card/number, /customer/email]
 `,
   );

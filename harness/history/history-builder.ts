@@ -278,6 +278,8 @@ export class HistoryBuilder {
 }
 
 /** A run that names no contract is judged against every published contract, so it keeps the headers for all of them. */
-function headersToKeep({ contract, recipe }: RunFacts): readonly string[] {
-  return [...new Set([contract, ...(hasDefaultContract(recipe) ? contracts : [])].flatMap(headersJudged))];
+function headersToKeep({ contract, recipe, lacksContract }: RunFacts): readonly string[] {
+  return [
+    ...new Set([contract, ...(lacksContract || hasDefaultContract(recipe) ? contracts : [])].flatMap(headersJudged)),
+  ];
 }

@@ -1,6 +1,10 @@
 /** Collects what a load has measured and found. */
 
 import { counted } from "../core/counted.ts";
+import { unseenTableReasons } from "../model/run/watch-gaps.ts";
+import { blindAdvice } from "../model/target/responses-only.ts";
+import { hasOtherSource } from "../operations/judge/footprints/summary.ts";
+import { withWayOut } from "../operations/judge/ledger/blindness.ts";
 import { withFewQuestions } from "../report/remarks/few-questions.ts";
 import { untestedTexts } from "../report/remarks/untested.ts";
 import { isQuestion } from "../report/reporters/questions.ts";
@@ -27,7 +31,7 @@ interface Outcome extends LoadEnd {
   readonly stillDown: string | null;
 }
 
-/** Removes mismatches from the mix if the target promises nothing about them. */
+/** Removes mismatches from the mix if no operation has a field to change. */
 export function mixFor({ operations }: OperationMix, mix: Mix): Mix {
   return operations.some(({ changedField }) => changedField !== null) ? mix : { ...mix, mismatches: 0 };
 }
@@ -79,8 +83,9 @@ export function measuredLoad(
       hasGroundTruth,
       gaps: [
         ...findings.gaps,
-        ...undecidedGaps(ready, findings, hasGroundTruth),
-        ...(hasGroundTruth ? [] : blindSpots(load, findings)),
+        ...questionGaps(ready, findings),
+        ...effectGaps(load, ready, findings, watched),
+        ...(hasGroundTruth || facts.needsEffects ? [] : blindSpots(load, findings)),
         ...faultGaps(load, end),
         ...(remote?.gaps(plan) ?? []),
       ],
@@ -124,25 +129,26 @@ function watchedBy({ facts, measured }: ReadyTarget, { plan }: LoadOptions, { wa
   });
 }
 
-/**
- * The reasons why the load cannot pass under `tables.undecided: inconclusive`. As in `run`, it must have watched an
- * effect, and have no open question about a table.
- */
-function undecidedGaps({ facts }: ReadyTarget, findings: Findings, hasGroundTruth: boolean): readonly string[] {
-  if (facts.undecided === undefined) return [];
+/** With `tables.undecided: inconclusive`, an open question about a table prevents a pass, as in `run`. */
+function questionGaps({ facts }: ReadyTarget, findings: Findings): readonly string[] {
   const names = [...new Set(findings.weakEvidence.filter(isQuestion).map(({ name }) => name))];
-  const isBlind = !hasGroundTruth && findings.blindSpots.length === 0;
+  if (facts.undecided === undefined || names.length === 0) return [];
   return [
-    ...(names.length > 0
-      ? [
-          `Idemproof cannot tell whether ${names.join(", ")} may repeat or be missing: answer each question with one of its lines`,
-        ]
-      : []),
-    ...findings.blindSpots,
-    ...(isBlind
-      ? ["the load watched no effect: let Idemproof start the database, name it in `tables.on`, or add `effects`"]
-      : []),
+    `Idemproof cannot tell whether ${names.join(", ")} may repeat or be missing: answer each question with one of its lines`,
   ];
+}
+
+/** As in `run`, a pass needs a visible effect of each operation. */
+function effectGaps({ measured, stage }: RunningLoad, { facts }: ReadyTarget, findings: Findings, watched: Watched) {
+  if (!facts.needsEffects) return [];
+  const { file, remote } = measured.target;
+  const hasQuery = watched.queries.length > 0;
+  const unseen = hasQuery ? [] : unseenTableReasons(stage.state.tables?.gaps ?? {}, file.tables?.ignore ?? []);
+  const spots = [...unseen, ...findings.blindSpots];
+  if (spots.length > 0) return withWayOut(spots);
+  const hasCalls = measured.operations.every(({ name }) => hasOtherSource(facts, name));
+  const isBlind = watched.tables.length === 0 && !hasQuery && !hasCalls;
+  return isBlind ? [`the load watched no effect: ${blindAdvice(remote?.isDirect)}`] : [];
 }
 
 /**
@@ -197,6 +203,9 @@ function notesOf(
   const notes = [
     !hasGroundTruth && `only the responses were checked: add ${effectsLine(measured)}, to check the database too`,
     sendsKeys(measured) && plan.mix.mismatches > 0 && mismatch !== null && `no mismatch was sent: ${mismatch}`,
+    facts.lacksContract &&
+      sendsKeys(measured) &&
+      "you named no contract, so the load checked no promise. `idemproof run` names the closest published contract",
     plan.shape.mode === "connections" &&
       sendsKeys(measured) &&
       measured.baseline === null &&

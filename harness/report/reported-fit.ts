@@ -1,5 +1,5 @@
 /**
- * For `run --url` without `--contract`: separates harm from broken promises, and names the published contract that fits
+ * For a run without a contract: separates harm from broken promises, and names the published contract that fits
  * best.
  */
 import { z } from "zod";

@@ -8,6 +8,7 @@ import { Failure } from "../core/fail.ts";
 import { isMap } from "../core/json.ts";
 import { contracts } from "../model/contracts/list.ts";
 import { type Contract, extendContract } from "../model/target/contract.ts";
+import { DEFAULT_PROFILE } from "../model/target/harm-only.ts";
 import { secretsOfRow, withRow } from "../model/target/rows.ts";
 import { isLongEnough, keepSecret } from "../model/target/secrets.ts";
 import type { DescribedTarget } from "../model/target/target.ts";
@@ -151,7 +152,7 @@ function check(
 }
 
 function contractIn(file: DescribedTarget["file"]): Contract {
-  const profile = contracts.find(({ id }) => id === (file.contract.extends ?? "strict"));
+  const profile = contracts.find(({ id }) => id === (file.contract.extends ?? DEFAULT_PROFILE));
   if (profile === undefined) throw new Error(`there is no contract ${file.contract.extends}`);
   const contract = extendContract(forProcessor(profile, file), file.contract);
   // A journey's volatile fields hold for the checks of the contract too.

@@ -11,6 +11,8 @@ import type { Report } from "../../report/report.ts";
  * Runs against a correct service that handles one request at a time. `msOf(n)` is the duration of the n-th request with
  * a key.
  */
+const FLAGS = ["--contract", "strict", "--responses-only", "--quick", "--json"];
+
 async function runAgainst(msOf: (number: number) => number, ...args: readonly string[]) {
   const directory = await mkdtemp(join(tmpdir(), "idemproof-fit-run-"));
   onTestFinished(() => rm(directory, { recursive: true }));
@@ -30,7 +32,7 @@ async function runAgainst(msOf: (number: number) => number, ...args: readonly st
     });
   });
   const target = ["--url", server.url.href, "--request", "POST /orders", "--body", '{"note":"${operation}"}'];
-  const { stdout } = await idemproof(["run", ...target, "--quick", "--json", ...args], { directory });
+  const { stdout } = await idemproof(["run", ...target, ...FLAGS, ...args], { directory });
   return { report: JSON.parse(stdout) as Report, most };
 }
 

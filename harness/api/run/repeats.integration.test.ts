@@ -41,6 +41,7 @@ async function runAgainst(statusOf: (request: number) => number | null) {
     callers: { alice: { headers: {} } },
     operations: { create: { request, success: [201], outcome: [] } },
     contract: { extends: "neutral", replay: { marker: { header: "replayed", value: "true" } } },
+    tables: { undecided: "warn" },
   };
   const target = parseTarget(file, ".", (complaints) => new Failure("usage", JSON.stringify(complaints)));
   const judgement = await run(target, [SCENARIO], {

@@ -9,6 +9,7 @@ import { withoutCredentials } from "../../http/curl/credentials.ts";
 import { type KeyPlace, placeInWords } from "../../http/samples/key-place.ts";
 import type { Sample, Written } from "../../http/samples/sample.ts";
 import { contracts } from "../../model/contracts/list.ts";
+import { DEFAULT_PROFILE } from "../../model/target/harm-only.ts";
 import type { Headers } from "../../model/target/operation.ts";
 import { keepSecret } from "../../model/target/secrets.ts";
 import { isFormText, keyIn, withBody, withoutKey } from "../../operations/detect/given-request.ts";
@@ -29,7 +30,7 @@ interface DirectRequest {
 }
 
 export function directRequest(given: Sample, options: DirectOptions): DirectRequest {
-  const { outcome = [], contract = "strict", effects = "" } = options;
+  const { outcome = [], contract = DEFAULT_PROFILE, effects = "" } = options;
   const type = Object.entries(given.headers).find(([name]) => name.toLowerCase() === "content-type")?.[1];
   // Does not parse a form if `--outcome` has a pattern, because a pattern matches the raw text.
   const mayBeForm = (type === undefined || /x-www-form-urlencoded/i.test(type)) && !outcome.some(isPattern);

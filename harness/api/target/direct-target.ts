@@ -66,7 +66,7 @@ export async function directTarget(options: DirectOptions): Promise<DescribedTar
       },
     },
     contract: {
-      extends: options.contract ?? "strict",
+      ...(options.contract !== undefined && { extends: options.contract }),
       ...(placement && { key: { placement } }),
       ...(options.volatile && { replay: { volatile: options.volatile } }),
     },

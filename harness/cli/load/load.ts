@@ -20,7 +20,7 @@ import { durationMs } from "../options/duration.ts";
 import { addEnvironmentOptions } from "../options/environment-options.ts";
 import { folderPath, TARGET_HELP, upTo } from "../options/options.ts";
 import { addShardOptions } from "../options/shard.ts";
-import { addTrafficOptions, type TrafficOptions, withUsualContract } from "../options/traffic-options.ts";
+import { addTrafficOptions, type TrafficOptions } from "../options/traffic-options.ts";
 import { writeJobSummary } from "../output/job-summary.ts";
 import { faultsOf, millisecondsOf, mixOf, rateOf, stagesOf, startOf } from "./load-arguments.ts";
 import { printLoad } from "./print-load.ts";
@@ -118,7 +118,7 @@ async function load(path: string | undefined, options: Options): Promise<number>
     ...(timeout && { timeoutMs: timeout }),
     ...(lateness && { latenessMs: lateness }),
   };
-  const parts = await partsAt(path, withUsualContract(options));
+  const parts = await partsAt(path, options);
   const [{ target, source }] = parts;
   if (options.dryRun) {
     process.stdout.write(

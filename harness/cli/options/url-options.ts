@@ -39,8 +39,12 @@ export function addUrlOptions(command: Command): Command {
       "a response field that may differ between the first response and a replay (repeatable)",
       several,
     )
-    .option("--contract <id>", "the API's idempotency contract, from `idemproof list contracts` (default: strict)")
+    .option(
+      "--contract <id>",
+      "the API's idempotency contract, from `idemproof list contracts` (default: none, so only harm fails)",
+    )
     .option("--effects <line>", "a request that lists the created objects to reveal duplicates, such as 'GET /orders'")
+    .option("--responses-only", "let a run without --effects pass, although responses can hide a duplicate")
     .option("--rate-limit <rate>", "the service's rate limit, such as 25/s, 100/m, or 1000/h")
     .option(
       "--max-objects <number>",

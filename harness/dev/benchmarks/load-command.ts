@@ -75,7 +75,11 @@ try {
 /** Here autocannon repeats one identical request, which is the cheapest possible work for a load tool. */
 async function compareAtTrivialServer(): Promise<void> {
   await using server = await startTrivialServer();
-  const target = writeTarget(server.url, { name: "trivial", contract: "neutral" });
+  const target = writeTarget(server.url, {
+    name: "trivial",
+    contract: { extends: "neutral", fingerprint: "none" },
+    tables: { undecided: "warn" },
+  });
   await compare(
     "trivial server, closed loop / autocannon",
     () => autocannonAt(server.url, SECONDS.trivial, false),

@@ -14,7 +14,7 @@ const EXAMPLE = example(
   "    key.missing                [400]",
 );
 
-const INTRODUCTION = `A contract lists what an API promises about its idempotency keys. Name a built-in contract in the target file, as in \`contract: ietf-07\`. Or write your own promises. They extend \`strict\`, unless you name another contract:
+const INTRODUCTION = `A contract lists what an API promises about its idempotency keys. Name a built-in contract in the target file, as in \`contract: ietf-07\`. Or write your own promises. They extend \`neutral\`, which judges only harm, unless you name another contract:
 
 \`\`\`yaml
 contract:
@@ -25,7 +25,7 @@ contract:
 
 \`undocumented\` means no promise, so only a server error or harm, such as a duplicate effect, fails a run. Write a response as a status, or as a status with [an error code](operations.md#errors-and-stuck-keys).`;
 
-/** `init` starts from `neutral`. A target file without a contract gets `strict`. */
+/** `neutral` is the default, and `strict` makes every promise. */
 const USUAL_PROFILES = ["neutral", "strict"];
 
 export function contractPage(): string {

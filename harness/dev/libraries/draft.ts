@@ -31,7 +31,7 @@ export async function draftResult(library: Library): Promise<DraftResult> {
   const { urls } = await startService(library, reaper);
   const directory = await reaper.makeDirectory("idemproof-draft-");
   await idemproof([
-    ...["run", ...urls.flatMap((url) => ["--url", url]), "--contract", DRAFT],
+    ...["run", ...urls.flatMap((url) => ["--url", url]), "--contract", DRAFT, "--responses-only"],
     ...["--request", "POST /orders", "--body", JSON.stringify(BODY), "--outcome", "/amount"],
     ...["--header", "authorization: Bearer alice-token", "--header", `lab-work-ms: ${WORK_MS}`],
     ...["--only", scenariosFor(library).join(), "--quick", "--no-minimise", "--seed", "1", "--report-dir", directory],

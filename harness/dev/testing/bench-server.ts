@@ -80,7 +80,7 @@ export class BenchServer implements AsyncDisposable {
           ...(hasBaseline ? { baseline: { path: "/plain" } } : {}),
         },
       },
-      contract: { inFlight: { retryAfter: "optional" } },
+      contract: { extends: "strict", inFlight: { retryAfter: "optional" } },
       effects: { http: "GET /ledger", rows: "/rows", columns: { operation: "/operation" } },
     };
   }

@@ -56,6 +56,7 @@ export async function stageAt(
     arrival: { header: "arrived", answered: "answered" },
     callers: { alice: { headers: {} } },
     operations: { create: { request, success: [201], outcome: [], ...operation } },
+    contract: "strict",
   };
   const target = parseTarget(file, ".", (complaints) => new Failure("usage", JSON.stringify(complaints)));
   const { signal } = new AbortController();

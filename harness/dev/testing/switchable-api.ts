@@ -51,6 +51,8 @@ export async function switchableApi(): Promise<SwitchableApi> {
     operations: {
       order: { request: { method: "POST", path: "/orders", body: { note: "${operation}" } }, success: [201] },
     },
+    contract: "strict",
+    tables: { undecided: "warn" },
   });
   const api: SwitchableApi = { target, isBroken: false, requests: 0, requestsMax: Infinity, shown: (all) => all };
   return api;

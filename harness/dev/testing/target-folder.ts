@@ -1,6 +1,7 @@
 /** Writes target files for tests. They describe a small order API. */
 import { mkdir, writeFile } from "node:fs/promises";
 import { join } from "node:path";
+import { isMap } from "../../core/json.ts";
 
 const SERVER = join(import.meta.dirname, "misbehaving-server.js");
 
@@ -28,6 +29,18 @@ export async function writeTargetFolder(
   };
   await mkdir(folder, { recursive: true });
   // JSON is valid YAML.
-  await writeFile(join(folder, "target.yaml"), JSON.stringify(file, null, 2));
+  await writeFile(join(folder, "target.yaml"), JSON.stringify(withStrict(file), null, 2));
   return folder;
+}
+
+/** The test services keep every promise about their keys. Journeys, groups, and deliveries need no contract. */
+function withStrict(file: Readonly<Record<string, unknown>>): object {
+  const { operations, journeys, related, contract = {} } = file;
+  const isKeyed = (one: unknown): boolean => isMap(one) && !one["once"] && !one["scheduled"];
+  const hasKeys = isMap(operations) && Object.values(operations).some(isKeyed) && !journeys && !related;
+  // A test that wants no contract writes `contract: undefined`.
+  const isWanted = "contract" in file ? file["contract"] !== undefined : hasKeys;
+  return isWanted && isMap(operations) && isMap(contract)
+    ? { ...file, contract: { extends: "strict", ...contract } }
+    : file;
 }

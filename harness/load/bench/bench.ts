@@ -101,7 +101,12 @@ export async function bench(
       options.progress.computing?.(`${doing} the history of ${operation.target.file.name}`, share);
     const recorded = await readHistory(join(options.directory, history), shown("reading"));
     const judgement = judge(recorded, invariants, shown("judging"));
-    const judged = { ...judgedBy(judgement, operation), ...remoteFacts, history, check: options.checkCommand(history) };
+    const judged = {
+      ...judgedBy(judgement, operation, options),
+      ...remoteFacts,
+      history,
+      check: options.checkCommand(history),
+    };
     measured.push({ operation, measurements, exactCosts, priced, storage, cleanup, caveats, judged });
   }
   const durationMs = Math.round(now() / 1000);

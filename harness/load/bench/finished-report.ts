@@ -8,7 +8,7 @@ import { busyCaveats } from "./caveats/busy-machine.ts";
 import { classReportOf } from "./class-report.ts";
 import type { MeasuredCleanup } from "./cleanup.ts";
 import type { ExactCosts } from "./exact-costs.ts";
-import { hiddenDuplicates } from "./hidden-duplicates.ts";
+import { hiddenDuplicates, unreadEffects } from "./hidden-duplicates.ts";
 import { isTooLateFor, TAIL_MICROS, whyLate } from "./lateness.ts";
 import type { MeasuredOperation } from "./measured-operation.ts";
 import type { Measurements } from "./measurements.ts";
@@ -148,9 +148,12 @@ function targetReportOf(measured: MeasuredTarget, loaded: Loaded, at: number, vo
 export function judgedBy(
   judgement: Judgement,
   { target }: MeasuredOperation,
+  { thresholds }: Pick<BenchOptions, "thresholds">,
 ): Omit<MeasuredTarget["judged"], "history" | "check"> {
   const rules = judgement.history.run?.rules;
-  const doubts = judgement.result === "pass" ? hiddenDuplicates(judgement.history, target) : [];
+  // A bench without a threshold only measures. With one, it is a gate, and its pass needs the effects.
+  const unread = thresholds.length > 0 ? unreadEffects(target) : [];
+  const doubts = judgement.result === "pass" ? [...hiddenDuplicates(judgement.history, target), ...unread] : [];
   return {
     verdict: doubts.length > 0 ? "inconclusive" : judgement.result,
     reasons: [...judgement.reasons, ...judgement.scenarios.flatMap(({ reasons }) => reasons), ...doubts],

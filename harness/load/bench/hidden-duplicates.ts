@@ -1,11 +1,16 @@
-/**
- * Detects possible duplicates of a `--url` target without `--effects`. There, only the response shows whether a retry
- * was replayed.
- */
+/** Detects possible duplicates of a target without `effects`. There, only the response shows a replay. */
 import { counted } from "../../core/counted.ts";
 import type { RunHistory } from "../../model/run/history.ts";
 import { sameSteadyBody } from "../../model/run/response-values.ts";
+import { blindAdvice, needsEffects } from "../../model/target/responses-only.ts";
 import type { Target } from "../../model/target/target.ts";
+
+/** Returns one sentence if the bench reads no effects, unless the user chose to judge only responses. */
+export function unreadEffects(target: Target): readonly string[] {
+  const { file, remote } = target;
+  if (file.effects || file.totals || !needsEffects(target)) return [];
+  return [`the bench read no effect: ${blindAdvice(remote?.isDirect, "add `effects` to the target file")}`];
+}
 
 /** Returns one sentence if some replays got a different body, and otherwise none. */
 export function hiddenDuplicates({ scenarios }: RunHistory, { file, remote, contract }: Target): readonly string[] {

@@ -49,7 +49,7 @@ function targetOf({ name, env = {}, records = { sql: SELECT, on: "postgres" }, h
         ...(hasLarge ? { large: { body: { note: NOTE.join("") } } } : {}),
       },
     },
-    contract: { retentionMs: 3000, fingerprint: "none", inFlight: { retryAfter: "optional" } },
+    contract: { extends: "strict", retentionMs: 3000, fingerprint: "none", inFlight: { retryAfter: "optional" } },
     effects: { sql: "select operation from ledger", on: "postgres" },
     ...(records === null ? {} : { records }),
   };

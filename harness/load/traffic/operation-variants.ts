@@ -1,6 +1,7 @@
 /** The other forms in which an operation can be sent: without its key, and with another payload. */
 import { Failure } from "../../core/fail.ts";
 import { suggestion } from "../../core/nearest-name.ts";
+import { isNeutral } from "../../model/target/harm-only.ts";
 import { changeableFields } from "../../model/target/payload.ts";
 import { withRequest } from "../../model/target/request-variant.ts";
 import type { Target, TargetOperation } from "../../model/target/target.ts";
@@ -26,10 +27,9 @@ export function whyNoMismatchOf(
   isDirect = false,
 ): string | null {
   if (contract.fingerprint === "none") return "by the contract, only the key counts and not the payload";
-  if (contract.mismatch === "undocumented")
+  if (contract.mismatch === "undocumented" && !isNeutral(contract))
     return `the contract does not document the response to a mismatch (${isDirect ? "--contract" : "contract.mismatch"})`;
   if (changeableFields(operation).length > 0) return null;
-  if (isDirect)
-    return "--outcome names no field that a mismatch could change, such as /amount. Only `idemproof run` finds one";
+  if (isDirect) return "found no field that a mismatch could change: name one with --outcome, such as /amount";
   return "the target file names no field that a mismatch could change (operations.<name>.outcome)";
 }

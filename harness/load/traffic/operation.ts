@@ -193,7 +193,9 @@ export class Operation {
     if (remote) outcome = await remote.allowance.limit.marked(outcome, this.#sent === 1 && this.step !== null);
     const { volatile } = measured.target.contract.replay;
     let result = resultOf(measured.target, this.mixed.name, outcome, this.#sent === 1);
-    remote?.land(outcome, this.log, { ticket, isAlone: this.#sent === 1, isSuccess: result === "success", volatile });
+    // Another payload may run as a new operation, so its success is no replay.
+    const isSuccess = result === "success" && kind !== "mismatch";
+    remote?.land(outcome, this.log, { ticket, isAlone: this.#sent === 1, isSuccess, volatile });
     if (attemptId !== "") {
       remote?.allowance.keep(attempt ?? text, outcome, at - from);
       const recorded = redactedOutcome(outcome, stage.secrets, stage.target.file.redact);

@@ -3,7 +3,9 @@
 import type { History, RunHistory } from "../run/history.ts";
 import { type Invariant, type Level, type Result, type Verdict, type Violation, verdictOf } from "../run/invariant.ts";
 import type { Reason } from "../run/repeat.ts";
+import { isUnderLoad } from "../run/shed-load.ts";
 import type { Limit } from "../target/harm.ts";
+import { isNeutral } from "../target/harm-only.ts";
 import { despiteFailedRestart } from "./failed-restart.ts";
 import { situationsOf } from "./situation.ts";
 
@@ -37,11 +39,20 @@ const ENVIRONMENT_LOST: Verdict = {
 /** Builds a check from `found`, without the violations that the environment may have caused or a known limit covers. */
 export function standingCheck(invariant: Invariant, history: History, found: Verdict, run: RunHistory): Check {
   const { lostAt, failedRestarts = [] } = run;
-  const level = history.contract.levels[invariant.id] ?? invariant.level;
+  const level = history.contract.levels[invariant.id] ?? (isHarmlessError(history, found) ? "should" : invariant.level);
   if (found.result === "fail" && lostAt !== null && history.operations.some(({ lastAt }) => lastAt >= lostAt))
     return { invariant, history, level, verdict: ENVIRONMENT_LOST, limited: [] };
   const standing = despiteFailedRestart(history, failedRestarts, unlessUnmodelled(history, found));
   return { invariant, history, level, ...withoutLimits(history, standing) };
+}
+
+/**
+ * A 5xx that a retry overcomes harms no client. So without a contract, it is reported and fails no run. It still fails
+ * a load, which also measures errors.
+ */
+function isHarmlessError({ run, contract, scenario }: History, found: Verdict): boolean {
+  if (found.result !== "fail" || !run.lacksContract || !isNeutral(contract) || isUnderLoad(scenario)) return false;
+  return found.violations.every(({ kind, harm }) => kind === "server-error" && harm === undefined);
 }
 
 /**

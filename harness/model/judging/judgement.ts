@@ -126,7 +126,9 @@ export function overall(invariant: Invariant, scenarios: readonly ScenarioVerdic
   return {
     invariant,
     // Shows the level as `must` if harm failed the run.
-    level: checks.some((check) => weight(check) === "fail") ? "must" : (checks[0]?.level ?? invariant.level),
+    level: checks.some((check) => weight(check) === "fail")
+      ? "must"
+      : ((checks.find(({ verdict }) => verdict.result === "fail") ?? checks[0])?.level ?? invariant.level),
     result,
     checked,
     reasons: [...reasons],

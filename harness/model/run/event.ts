@@ -104,6 +104,10 @@ export interface RunFacts {
   readonly comesBackMs?: number;
   /** The setting `tables.undecided`. Absent if open questions do not affect the verdict. */
   readonly undecided?: "inconclusive";
+  /** A pass needs a visible effect of each operation. Absent if the user chose to judge only responses. */
+  readonly needsEffects?: true;
+  /** The user named no contract, and made no promise. The run then judges only harm. */
+  readonly lacksContract?: true;
   /** The states of a key record that mean completed. */
   readonly completedStates: readonly string[];
 }

@@ -14,6 +14,7 @@ export function gapsIn(watches: readonly Watch[]): Required<WatchGaps> {
   return {
     stores: [...new Set(all.flatMap(({ stores = [] }) => stores))],
     unread: all.flatMap(({ unread = [] }) => unread),
+    unseen: [...new Set(all.flatMap(({ unseen = [] }) => unseen))],
     missesWrites: all.some((one) => one.missesWrites),
     isStreamLost: all.some((one) => one.isStreamLost),
   };
@@ -26,6 +27,16 @@ export function unreadWriteText({ table, command }: UnreadWrite): string {
 /** Describes the writes that could not be read. Each prevents a pass, unless its table is ignored. */
 export function unreadWriteReasons({ unread = [] }: WatchGaps, ignored: readonly string[]): readonly string[] {
   return [...new Set(unread.filter((one) => !isListed(ignored, one)).map(unreadWriteText))];
+}
+
+/** Describes the written tables that no change log shows. An effect may repeat there, unless they are ignored. */
+export function unseenTableReasons({ unseen = [] }: WatchGaps, ignored: readonly string[]): readonly string[] {
+  return unseen
+    .filter((table) => !isListed(ignored, { table }))
+    .map(
+      (table) =>
+        `the service writes to ${table}, whose changes Idemproof cannot see: read them with \`effects\`. If they are no effects, add ${listItem(table)} to tables.ignore`,
+    );
 }
 
 export function unwatchedStoreText(store: string): string {

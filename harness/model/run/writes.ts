@@ -186,6 +186,8 @@ export interface WatchGaps {
   /** Some store or file was not watched, because its kind is unsupported or the watch failed. */
   readonly missesWrites?: boolean;
   readonly unread?: readonly UnreadWrite[];
+  /** The tables that no change log shows, and that changed during the sample requests. */
+  readonly unseen?: readonly string[];
   readonly isStreamLost?: boolean;
 }
 

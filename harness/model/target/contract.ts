@@ -220,7 +220,12 @@ export type Storage = z.output<typeof storage>;
  * files get the same verdicts.
  */
 export const contractOverridesSchema = z.strictObject({
-  extends: z.string().optional().describe("The profile that it starts from (`idemproof list contracts`)"),
+  extends: z
+    .string()
+    .optional()
+    .describe(
+      "The profile that it starts from (`idemproof list contracts`). Default: `neutral`, which promises nothing",
+    ),
   ...z.strictObject(promises).partial().shape,
   leaseMs: z
     .union([...milliseconds.options, z.literal("never")])

@@ -125,8 +125,8 @@ export const targetSchema = z
         "Test data, whose columns fill `${row.name}` in requests. `load` uses the rows in turn, and other commands use only the first",
       ),
     contract: contractOverridesSchema
-      .default({ extends: "strict" })
-      .describe("What the service promises about its idempotency keys"),
+      .default({})
+      .describe("What the service promises about its idempotency keys. Without it, a run judges only harm"),
     explore: z
       .strictObject({
         env: variables.describe("Variables added to `start.env`, for example to switch off background timers"),
@@ -206,8 +206,7 @@ export interface Target {
   readonly directory: string;
   readonly contract: Contract;
   /**
-   * Journeys only: the target file sets `contract`. Without that key, operations use `strict`, and journeys use no
-   * contract.
+   * Journeys only: the target file sets `contract`. Without that key, journeys use no contract.
    */
   readonly namesContract?: true;
   /** The contract of `file.deliveries`. Set only in a load test that mixes deliveries with operations. */

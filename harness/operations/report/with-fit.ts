@@ -13,7 +13,14 @@ import { contractFit, type Difference, type Standing } from "../judge/fit/contra
  */
 export function withFit(report: Report, judgement: Judgement): Report {
   const { run, ending, hasGaps, attempts } = judgement.history;
-  if (run === null || !hasDefaultContract(run.recipe) || run.shard || ending !== "done" || hasGaps) return report;
+  if (
+    run === null ||
+    !(run.lacksContract || hasDefaultContract(run.recipe)) ||
+    run.shard ||
+    ending !== "done" ||
+    hasGaps
+  )
+    return report;
   if (attempts > FIT_ATTEMPTS_MAX) return report;
   const { harms, anyway, own, best, ietf, neutral } = contractFit(judgement, run.contract);
   const fit = {

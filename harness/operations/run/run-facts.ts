@@ -7,8 +7,10 @@ import type { Resumption } from "../../model/run/saved-progress.ts";
 import type { ShardStart } from "../../model/run/shard.ts";
 import { SIGNATURE_VALID_MS } from "../../model/run/tolerances.ts";
 import type { Contract } from "../../model/target/contract.ts";
+import { lacksContract } from "../../model/target/harm-only.ts";
 import { contractOfJourney } from "../../model/target/journeys.ts";
 import { groupOutlinesOf, memberNamesOf } from "../../model/target/related.ts";
+import { needsEffects } from "../../model/target/responses-only.ts";
 import { redacted } from "../../model/target/secrets.ts";
 import { lifetimeOf } from "../../model/target/signature.ts";
 import type { TargetOperation } from "../../model/target/target.ts";
@@ -97,6 +99,8 @@ export function runFactsOf(stage: Stage, options: FactsOptions): RunFacts {
     ...(file.contract.leaseMs === "never" && { hasNoLease: true as const }),
     ...(file.work?.comesBackMs !== undefined && { comesBackMs: file.work.comesBackMs }),
     ...(file.tables?.undecided === "inconclusive" && { undecided: file.tables.undecided }),
+    ...(!target.isRelated && needsEffects(target) && { needsEffects: true }),
+    ...(!target.isRelated && lacksContract(target) && { lacksContract: true }),
     completedStates: file.records?.completed ?? [],
   };
 }

@@ -4,18 +4,25 @@
  */
 
 import { truncated } from "../../core/truncated.ts";
+import { partsOfContractId } from "../../model/target/contract.ts";
 import { HARMS, type Harm } from "../../model/target/harm.ts";
 import { noneFound, notCovered } from "../not-covered.ts";
 import type { Report } from "../report.ts";
 import type { ReportedDifference, ReportedFit, ReportedStanding } from "../reported-fit.ts";
 import { counted } from "./counted.ts";
 import type { ToldCause } from "./failures/told-causes.ts";
+import { isResponsesOnly } from "./watched-text.ts";
 
 export interface FitRow {
   readonly label: string;
   readonly text: string;
   readonly details: readonly string[];
 }
+
+/** Returns the flag or the line that names a contract. */
+type Choice = (id: string) => string;
+
+const NO_PROMISES = { label: "promises", text: "you named no contract, so the run judged only harm", details: [] };
 
 export const FIT_TITLE = "Which contract fits";
 
@@ -31,15 +38,26 @@ export function fitRows(report: Report): readonly FitRow[] {
   const { fit } = report;
   if (fit === undefined) return [];
   const { best, ietf, neutral, anyway } = fit;
-  const others = { label: "other defects", text: "they count under any contract", details: anyway.map(differenceText) };
+  const choose = choiceOf(report);
+  // Earlier releases assumed `strict`, so their reports also say how the service fares without any promise.
+  const isHarmOnly = partsOfContractId(fit.assumed.contract).profile === neutral.contract;
+  const others = {
+    label: "other defects",
+    text: "they count under any contract that you name",
+    details: anyway.map(differenceText),
+  };
   return [
-    harmRow(fit, notCovered(report)),
+    harmRow(fit, report),
     ...(anyway.length > 0 ? [others] : []),
-    assumedRow(fit),
-    bestRow(fit),
-    ...(best?.contract.startsWith("ietf-") ? [] : [outcomeRow("IETF draft", ietf)]),
-    ...(best === null || breaksPromise(best) ? [outcomeRow("only harm", neutral)] : []),
+    isHarmOnly ? NO_PROMISES : assumedRow(fit),
+    bestRow(fit, choose),
+    ...(isHarmOnly || best?.contract.startsWith("ietf-") ? [] : [outcomeRow("IETF draft", ietf, choose)]),
+    ...(!isHarmOnly && (best === null || breaksPromise(best)) ? [outcomeRow("only harm", neutral, choose)] : []),
   ];
+}
+
+function choiceOf({ recipe }: Report): Choice {
+  return (id) => (recipe?.source.kind === "direct" ? `--contract ${id}` : `\`contract.extends: ${id}\``);
 }
 
 /** True for a cause that only breaks a promise of the default contract. */
@@ -47,11 +65,13 @@ export function isOnlyAssumed({ fit }: Report, { lead }: ToldCause): boolean {
   return lead.harm === undefined && (fit?.assumed.differences.some(({ check }) => check === lead.invariant) ?? false);
 }
 
-function harmRow({ harms, best, ietf }: ReportedFit, open: readonly string[]): FitRow {
+function harmRow({ harms, best, ietf }: ReportedFit, report: Report): FitRow {
   const label = "harm";
   if (harms.length > 0) return { label, text: harmText(harms), details: [] };
-  const mayIgnoreKeys = best === null && ietf.differences.some(({ check }) => check === "replay-is-identical");
-  return { label, text: mayIgnoreKeys ? MAY_IGNORE_KEYS : noneFound(open, "in the responses"), details: [] };
+  const where = isResponsesOnly(report) ? "in the responses" : undefined;
+  const mayIgnoreKeys =
+    best === null && isResponsesOnly(report) && ietf.differences.some(({ check }) => check === "replay-is-identical");
+  return { label, text: mayIgnoreKeys ? MAY_IGNORE_KEYS : noneFound(notCovered(report), where), details: [] };
 }
 
 function harmText(harms: readonly Harm[]): string {
@@ -68,21 +88,21 @@ function assumedRow({ assumed }: ReportedFit): FitRow {
   return { label: "promises", text, details: detailsOf(assumed) };
 }
 
-function bestRow({ best }: ReportedFit): FitRow {
+function bestRow({ best }: ReportedFit, choose: Choice): FitRow {
   if (best === null) return { label: "best fit", text: "no published contract fits", details: [] };
   const rest = best.differences.length === 0 ? "No promise differs" : "What still differs:";
-  return { label: "best fit", text: `${best.title}: ${outcomeText(best)}. ${rest}`, details: detailsOf(best) };
+  return { label: "best fit", text: `${best.title}: ${outcomeText(best, choose)}. ${rest}`, details: detailsOf(best) };
 }
 
-function outcomeRow(label: string, standing: ReportedStanding): FitRow {
-  return { label, text: outcomeText(standing), details: detailsOf(standing) };
+function outcomeRow(label: string, standing: ReportedStanding, choose: Choice): FitRow {
+  return { label, text: outcomeText(standing, choose), details: detailsOf(standing) };
 }
 
-function outcomeText(standing: ReportedStanding): string {
+function outcomeText(standing: ReportedStanding, choose: Choice): string {
   const { contract, verdict } = standing;
   const outcome =
     verdict === "fail" && !breaksPromise(standing) ? "fail only for the defects above" : OUTCOMES[verdict];
-  return `with --contract ${contract}, these responses ${outcome}`;
+  return `with ${choose(contract)}, these responses ${outcome}`;
 }
 
 function breaksPromise({ differences }: ReportedStanding): boolean {

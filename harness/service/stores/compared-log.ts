@@ -13,6 +13,7 @@ import {
   type TableShape,
   type Values,
 } from "./changes/change-log.ts";
+import { watchUnseen } from "./changes/unseen-tables.ts";
 
 /** Tables that start with more rows than this are not compared. */
 const FIRST_ROWS_MAX = 10_000;
@@ -34,9 +35,12 @@ export interface RowSource extends AsyncDisposable {
   readonly reason: string;
   /** Reads a consistent snapshot with up to `limit` rows of each table that is not in `skipped`. */
   read(limit: number, skipped: readonly string[]): Promise<readonly TableRows[]>;
+  /** Returns a text that changes with the rows of a table that is too large to compare. */
+  digest(table: TableShape): Promise<string>;
 }
 
 export class ComparedLog implements ChangeLog {
+  changedUnseen = async (): Promise<readonly string[]> => [];
   readonly #source: RowSource;
   readonly #ended = new AbortController();
   #tables: readonly TableRows[] = [];
@@ -58,6 +62,8 @@ export class ComparedLog implements ChangeLog {
       const all = await source.read(FIRST_ROWS_MAX + 1, []);
       log.#tables = all.filter(({ rows }) => rows.length <= FIRST_ROWS_MAX);
       log.#large = all.flatMap(({ shape, rows }) => (rows.length > FIRST_ROWS_MAX ? shape : []));
+      const digestOf = (table: TableShape) => () => log.#queue.run(() => source.digest(table));
+      log.changedUnseen = await watchUnseen(log.#large.map((table) => [table.name, digestOf(table)]));
     } catch (error) {
       await source[Symbol.asyncDispose]();
       throw error;

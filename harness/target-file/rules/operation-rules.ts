@@ -74,7 +74,7 @@ function keyInPath(file: Json, operation: Json): readonly Mistake[] {
 }
 
 function keyInBody(file: Json, operation: Json): readonly Mistake[] {
-  const id = valueIn(file, ["contract", "extends"]) ?? "strict";
+  const id = valueIn(file, ["contract", "extends"]);
   const placement =
     valueIn(file, ["contract", "key", "placement"]) ?? contracts.find((contract) => contract.id === id)?.key.placement;
   if (!isMap(placement) || typeof placement["body"] !== "string") return [];

@@ -41,7 +41,7 @@ test("a delivery has the setup of its group, which the first caller sends with t
   const { file, contract, setupContract } = partOf(SHOP, "deliveries");
   expect(Object.keys(file.operations["paid"]?.setup ?? {})).toEqual(["order"]);
   expect(Object.keys(file.callers)).toEqual(["alice"]);
-  expect([contract.key.placement, setupContract?.id]).toEqual([{ body: "/id" }, "strict"]);
+  expect([contract.key.placement, setupContract?.id]).toEqual([{ body: "/id" }, "neutral"]);
 });
 
 test.each([

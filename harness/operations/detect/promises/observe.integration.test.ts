@@ -25,7 +25,7 @@ async function observed(page: Page) {
     urls: [server.url],
     callers: { alice: { headers: { authorization: "alice" } }, bob: { headers: { authorization: "bob" } } },
     operations: { create: { request, success: [201], outcome: ["/amount"], invalid: { amount: -1 }, slow } },
-    contract: { key: { placement } },
+    contract: { extends: "strict", key: { placement } },
   };
   const target = parseTarget(file, ".", () => new Failure("usage", "not a target"));
   return await observe(await Client.open(trafficTo([new URL(server.url)], new AbortController().signal), target));

@@ -27,7 +27,7 @@ export async function ofPayloads({ client, identity }: Trial): Promise<readonly 
   if (other.isRefusal && isRefusedAlike(other, await client.sendTwin(first, { payload })))
     return [fingerprint, unseen("mismatch", `${seen}, and a new key is refused in the same way`)];
   if (other.isRefusal) return [fingerprint, await ofMismatch(client, other, seen)];
-  if (other.isError) return [fingerprint, harm("a server error", `${seen}, which a run reports`)];
+  if (other.isError) return [fingerprint, unpromised("a server error", seen)];
   if (!other.isSuccess) return open(seen);
   // Changes all fields, because the fingerprint may leave out only the first one.
   const all = await client.send({ operation: first.operation, payload: { kind: "other" } });
@@ -45,8 +45,8 @@ export async function ofPayloads({ client, identity }: Trial): Promise<readonly 
     ];
   }
   if (!identity.isSame(first, other)) {
-    const executed = `${seen}, and it was executed, which a run reports`;
-    return [unseen("fingerprint", "another payload was executed"), { ...harm(ACCEPTED, executed), value: [409, 422] }];
+    const executed = `${seen}, and it was executed as a new operation`;
+    return [unseen("fingerprint", "another payload was executed"), unpromised(ACCEPTED, executed)];
   }
   return [
     {
@@ -59,7 +59,7 @@ export async function ofPayloads({ client, identity }: Trial): Promise<readonly 
   ];
 }
 
-function harm(actual: string, seen: string): Observation {
+function unpromised(actual: string, seen: string): Observation {
   return { promise: "mismatch", value: "undocumented", actual, seen };
 }
 

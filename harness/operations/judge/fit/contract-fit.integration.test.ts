@@ -22,14 +22,14 @@ async function serve(page: Page) {
   const target = ["--url", server.url, "--request", "POST /orders", "--outcome", "/amount"];
   const body = ["--body", '{"amount":5,"reference":"${operation}"}'];
   const run = async (...args: readonly string[]) => {
-    const size = ["--quick", "--no-minimise", "--only", SCENARIOS];
+    const size = ["--quick", "--no-minimise", "--responses-only", "--only", SCENARIOS];
     const ran = await idemproof(["run", ...target, ...body, ...size, ...args], { directory });
     return { ...ran, report: reportSchema.parse(JSON.parse(await read("report.json"))) };
   };
   return { directory, read, run };
 }
 
-test("a harmless service still exits with 1, and every report names the contract under which it passes", async () => {
+test("a harmless service passes without a contract, and every report names the contract under which it passes", async () => {
   const { directory, read, run } = await serve({
     ...PLAIN,
     missing: error(400),
@@ -37,9 +37,9 @@ test("a harmless service still exits with 1, and every report names the contract
     mismatch: error(422),
   });
   const { code, stdout, report } = await run();
-  expect(code).toBe(1);
+  expect(code).toBe(0);
   expect(report.fit).toMatchObject({ harms: [], best: { contract: "ietf-07", verdict: "pass", differences: [] } });
-  expect(report.fit?.assumed.differences.map(({ check }) => check)).toContain("malformed-key-is-rejected");
+  expect((await run("--contract", "strict")).code).toBe(1);
   for (const text of [stdout, await read("report.md"), await read("report.html")])
     expect(text).toContain("with --contract ietf-07, these responses pass");
   const checked = await idemproof(["check", "reports/latest/history.ndjson", "--json"], { directory });
@@ -62,16 +62,16 @@ test("the fit reads the marker of another contract, and leaves out the keys that
   expect((await run("--contract", "stripe-v1")).code).toBe(0);
 });
 
-test("the first response for another payload is harm, and the report says which contract overlooks it", async () => {
+test("the first response for another payload is harm, and the closest contract does not overlook it", async () => {
   const { report, stdout } = await (await serve(PLAIN)).run();
   expect(report.fit).toMatchObject({ harms: ["wrong-answer"], ietf: { overlooked: ["wrong-answer"] } });
   expect(report.fit?.best).toMatchObject({ verdict: "fail", overlooked: [] });
-  expect(stdout).toContain("this contract does not fail a run for the harm");
+  expect(stdout).toContain("these responses fail only for the defects above");
 });
 
 test("no contract fits a service that ignores the header", async () => {
   const { report, stdout } = await (await serve({ header: "X-Other-Key" })).run();
   expect(report.fit?.best).toBeNull();
-  expect(stdout).toMatch(/no published contract fits[\s\S]*--contract neutral/);
+  expect(stdout).toMatch(/judged only harm[\s\S]*no published contract fits/);
   expect(report.fit?.neutral.verdict).toBe("inconclusive");
 });

@@ -14,6 +14,7 @@ import type { Result, Violation } from "../../../model/run/invariant.ts";
 import { FIT_CHECKS_MIN, FIT_DIFFERENCE_WEIGHT } from "../../../model/run/tolerances.ts";
 import type { Contract } from "../../../model/target/contract.ts";
 import { HARM_IDS, type Harm } from "../../../model/target/harm.ts";
+import { isNeutral } from "../../../model/target/harm-only.ts";
 import { judgeQuietly } from "../judge.ts";
 import { underContract } from "./under-contract.ts";
 
@@ -57,17 +58,22 @@ export function contractFit(judgement: Judgement, own: Contract): ContractFit {
   const unpromised = judgeUnder(neutral);
   const harms = harmsIn(judgement);
   const anyway = differencesIn(unpromised, judgement);
+  const needsPromise = (id: string, { mismatch }: Contract): boolean =>
+    idsWith("skip", unpromised).includes(id) || (id === "no-replay-across-mismatch" && mismatch !== "undocumented");
   const standingOf = (contract: Contract, judged = judgeUnder(contract)): Standing => ({
     contract,
     result: judged.result,
-    kept: idsWith("pass", judged).filter((id) => idsWith("skip", unpromised).includes(id)),
+    kept: idsWith("pass", judged).filter((id) => needsPromise(id, contract)),
     differences: differencesIn(judged, judgement).filter(({ check }) => !anyway.some((one) => one.check === check)),
     overlooked: harms.filter((harm) => !harmsIn(judged).includes(harm)),
   });
   const standings = contracts.filter((one) => headerOf(one) === headerOf(own)).map((one) => standingOf(one));
   const find = (contract: Contract): Standing =>
     standings.find((one) => one.contract.id === contract.id) ?? standingOf(contract);
-  const [best = null] = standings.filter(fits).toSorted(byFit);
+  const fitting = standings.filter(fits);
+  // A run without promises sends no missing or malformed key, so a contract has fewer checks to pass.
+  const close = fitting.length === 0 && isNeutral(own) ? standings.filter(isClose) : fitting;
+  const [best = null] = close.toSorted(byFit);
   return { harms, anyway, own: find(own), best, ietf: find(ietf07), neutral: find(neutral) };
 }
 
@@ -99,7 +105,11 @@ function differencesIn(judged: Judgement, ofRun: Judgement): readonly Difference
       return violation ? [{ check: check.invariant.id, failsRun, violation }] : [];
     });
   const worstFirst = found.toSorted((one, other) => Number(other.failsRun) - Number(one.failsRun));
-  return firstOfEach(worstFirst, ({ check }) => check);
+  const ofChecks = firstOfEach(worstFirst, ({ check }) => check);
+  // Several checks notice one other status of a replay. It is one difference.
+  return firstOfEach(ofChecks, ({ check, violation: { expected, actual } }) =>
+    /^\d{3}$/.test(actual) ? `${expected} ${actual}` : check,
+  );
 }
 
 /** The header that carries the key, or null. A history can only be judged under contracts that use the same header. */
@@ -109,6 +119,11 @@ function headerOf({ key: { placement } }: Contract): string | null {
 
 function fits({ kept, differences }: Standing): boolean {
   return kept.length >= FIT_CHECKS_MIN && kept.length > differences.length;
+}
+
+/** A service whose responses decide nothing may ignore the key, so no contract is close to it. */
+function isClose({ kept, result }: Standing): boolean {
+  return kept.length > 0 && result !== "inconclusive";
 }
 
 function byFit(one: Standing, other: Standing): number {

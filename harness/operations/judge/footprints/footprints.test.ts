@@ -291,6 +291,7 @@ test("the sentences of an older history give its gaps, and those of a new one de
     stores: ["MongoDB"],
     missesWrites: true,
     unread: [{ table: "redis:voucher:*", command: "HSETEX" }],
+    unseen: [],
     isStreamLost: true,
   });
   expect(gapsIn([{ omitted, gaps: {} }])).toEqual(gapsIn([]));

@@ -6,10 +6,11 @@
 import { counted } from "../../../core/counted.ts";
 import type { RunFacts } from "../../../model/run/event.ts";
 import { type Question, WATCH_LOST, type WatchedTables } from "../../../model/run/footprint.ts";
-import { gapsIn, unwatchedStoreReason, unwatchedStoreText } from "../../../model/run/watch-gaps.ts";
+import { gapsIn, unseenTableReasons, unwatchedStoreReason, unwatchedStoreText } from "../../../model/run/watch-gaps.ts";
 import { choicesFor, isListed, rowWordsOf, type TableReading, type TableRules } from "../../../model/run/writes.ts";
 import { sharingOf, unnoticedLosses, unwrittenPatterns } from "./files.ts";
 import type { Footprint, Part } from "./roles.ts";
+import { weakCountNotes } from "./weak-counts.ts";
 
 const JUDGED = ["effect", "unclear", "query"];
 
@@ -67,6 +68,7 @@ export function summaryOf(
         ];
   const leftOut = [...new Set(readings.flatMap(({ omitted }) => omitted))];
   const gaps = gapsIn(readings);
+  const hidden = unseenTableReasons(gaps, rules.ignore).filter(() => !run.books.effects && !run.books.totals);
   const isAllElsewhere = judged.length === 0 && elsewhere.length > 0 && elsewhere.length === unseen.length;
   const store = isAllElsewhere ? unwatchedStoreReason(gaps) : null;
   const inStore = store === null ? null : [`${elsewhere.join(", ")} changed no watched data, and ${store}`];
@@ -77,13 +79,16 @@ export function summaryOf(
     tables: judged.some(({ role }) => role !== "unclear") ? [...new Set(judged.map(({ table }) => table))].sort() : [],
     omitted: [
       ...leftOut.filter((one) => inStore === null || !gaps.stores.map(unwatchedStoreText).includes(one)),
+      ...hidden,
       ...unjudged,
       ...unwritten,
       ...unnoticedLosses(judged),
+      ...weakCountNotes(footprints.values()),
       ...(inStore ?? [...noEffect(unseen), ...(elsewhere.length === 0 ? [] : [elsewhereOf(elsewhere)])]),
     ],
     gaps,
     blindSpots: [
+      ...hidden,
       ...unjudged,
       ...unwritten,
       ...(inStore ?? noEffect(unseen.filter(({ isBlind }) => isBlind))),

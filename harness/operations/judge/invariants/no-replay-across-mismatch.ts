@@ -30,10 +30,11 @@ import {
   withinRetention,
 } from "../../../model/run/responses.ts";
 import { type Contract, matchesAny, patternsText } from "../../../model/target/contract.ts";
+import { isNeutral } from "../../../model/target/harm-only.ts";
 import { excerpt, excerptAround } from "../../../model/target/operation.ts";
 import { carries, hasOrdinaryKey, isAfter, ownerOf } from "../evidence/keys/key-group.ts";
 import { contractFlagFor } from "../evidence/keys/mismatch-advice.ts";
-import { isToldApart } from "../evidence/keys/told-apart.ts";
+import { isClearChange, isToldApart } from "../evidence/keys/told-apart.ts";
 import { DistinguishableBodies } from "../evidence/responses/distinguishable-bodies.ts";
 import { showsSameResult } from "../evidence/responses/same-result.ts";
 
@@ -128,14 +129,20 @@ function treatment(
   if (mayBeTheSame(contract, owner, other) || !isToldApart(history, other)) return "unjudged";
   if (isAccepted(history, other)) {
     if (isOwnersResponse(history, owner, other, bodies)) return wrongResponse(owner, other);
-    return contract.mismatch === "undocumented" ? "unjudged" : notRefused(history, owner, other, "succeeded");
+    if (contract.mismatch !== "undocumented") return notRefused(history, owner, other, "succeeded");
+    return isHarmless(history, owner, other) && bodies.tellsExecutionsApart(owner) ? "right" : "unjudged";
   }
-  if (contract.mismatch === "undocumented") return "unjudged";
+  if (contract.mismatch === "undocumented") return isHarmless(history, owner, other) ? "right" : "unjudged";
   // Skips an attempt that ended before the successful request was sent, because the key was not yet bound to that
   // payload.
   if (other.completedAt <= owner.invokedAt) return "unjudged";
   if (isMismatch(contract, other)) return "right";
   return isAfter(other, owner) ? treatmentAfter(history, owner, other) : treatmentInFlight(history, owner, other);
+}
+
+/** Without a promise, any response is right that is no replay. Only a request after the first could get a replay. */
+function isHarmless({ contract }: History, owner: RecordedResponse, other: RecordedResponse): boolean {
+  return isNeutral(contract) && isAfter(other, owner) && !isTurnedAway(other);
 }
 
 /** Whether the request with a different payload got a replay of the first request's response. */
@@ -164,10 +171,14 @@ function wrongResponse(owner: RecordedResponse, other: RecordedResponse): Proof 
 
 /**
  * Whether the service may treat both payloads as equal. If the contract does not say which fields are compared, they
- * certainly differ only if all fields changed.
+ * certainly differ only if all fields changed. Without a published contract, nothing warns the client that a field is
+ * not compared, so one changed outcome field is enough.
  */
-function mayBeTheSame({ fingerprint }: Contract, ...both: readonly Recorded[]): boolean {
-  return fingerprint === "undocumented" && both.every(({ attempt: { payload } }) => payload.kind !== "other");
+function mayBeTheSame(contract: Contract, ...both: readonly Recorded[]): boolean {
+  if (contract.fingerprint !== "undocumented") return false;
+  const payloads = both.map(({ attempt }) => attempt.payload);
+  if (payloads.some(({ kind }) => kind === "other")) return false;
+  return !isNeutral(contract) || !(payloads.some(isClearChange) || payloads.every(({ kind }) => kind === "pair"));
 }
 
 function treatmentAfter(history: History, owner: RecordedResponse, other: RecordedResponse): "unjudged" | Proof {

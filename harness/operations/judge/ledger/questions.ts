@@ -11,10 +11,10 @@ import type { History, RunHistory } from "../../../model/run/history.ts";
 import { PROCESSOR } from "../../../model/run/outbound.ts";
 import { keylessKindOf } from "../../../model/run/related.ts";
 import { isUnderLoad } from "../../../model/run/shed-load.ts";
-import { unreadWriteReasons, unwatchedStoreReason } from "../../../model/run/watch-gaps.ts";
+import { unreadWriteReasons } from "../../../model/run/watch-gaps.ts";
 import { choicesFor, type TableRules } from "../../../model/run/writes.ts";
 import type { Harm } from "../../../model/target/harm.ts";
-import { isKeyless } from "../../../model/target/related.ts";
+import { blindReasons } from "./blindness.ts";
 import { callQuestions } from "./call-questions.ts";
 import { claimQuestions } from "./claim-questions.ts";
 import { type Entry, ledgerOf } from "./ledger.ts";
@@ -89,25 +89,17 @@ function messageOf(doubts: readonly [Doubt, ...Doubt[]]): string {
 }
 
 /**
- * Lists the open questions and blind spots that prevent a pass. With `tables.undecided: inconclusive`, a pass needs an
- * observed effect and no open question.
+ * Lists the open questions and blind spots that prevent a pass. A pass needs an observed effect, unless the user chose
+ * to judge only responses. With `tables.undecided: inconclusive`, it also needs an answer to each question.
  */
 export function undecidedReasons(history: RunHistory): readonly string[] {
   const { run, scenarios, watchedTables } = history;
   if (scenarios.some(({ scenario }) => isUnderLoad(scenario))) return [];
-  const { blindSpots = [], footprints = [], gaps = {} } = watchedTables ?? {};
+  const { blindSpots = [], gaps = {} } = watchedTables ?? {};
   const warnings = newQuestions(watchedTables?.warnings ?? [], history);
   const unread = unreadWriteReasons(gaps, rulesIn(history)?.ignore ?? []);
-  if (run?.undecided === undefined) return [...unread, ...blindSpots.filter((one) => one === WATCH_LOST)];
-  const hasQuery = run.books.effects || run.books.totals;
-  const hasCalls = Object.values(run.endpoints).every(({ isDownstream, mainCall }) => isDownstream || mainCall);
-  // A run that ended early may not have read its tables. The early end is already reported as the reason.
-  const hasEndedEarly = run.groupKinds?.every(isKeyless) ? history.ending !== "done" : history.ending === "interrupted";
-  const isBlind = !hasEndedEarly && footprints.length === 0 && blindSpots.length === 0 && !hasQuery && !hasCalls;
-  const store = unwatchedStoreReason(gaps);
-  const advice = store
-    ? `, and ${store}`
-    : ": let Idemproof start the database, name it in `tables.on`, or add `effects`";
+  if (run?.undecided === undefined)
+    return [...unread, ...(run?.needsEffects ? blindReasons(history) : blindSpots.filter((one) => one === WATCH_LOST))];
   return [
     ...unclearPlaceReasons(warnings.flatMap(({ name, isAboutProvider }) => (isAboutProvider ? [] : name))),
     // Skips questions about the processor, which no line of the target file can answer.
@@ -118,7 +110,6 @@ export function undecidedReasons(history: RunHistory): readonly string[] {
       () => "Idemproof cannot tell whether blocked keys become free: answer the question with one of its lines",
     ),
     ...unread,
-    ...blindSpots,
-    ...(isBlind ? [`the run watched no effect${advice}`] : []),
+    ...blindReasons(history),
   ];
 }

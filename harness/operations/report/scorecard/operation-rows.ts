@@ -105,11 +105,13 @@ function usesIn(judgement: Judgement): ReadonlyMap<string, Use> {
 }
 
 /**
- * Describes a failure without harm. Under the default contract it is only a difference, because the service may never
- * have made those promises.
+ * Describes a failure without harm. Earlier releases assumed `strict`. There it is only a difference, because the
+ * service may never have made those promises.
  */
 function withoutHarm({ run, contract }: History): string {
-  return hasDefaultContract(run.recipe) ? `no harm proved, but it differs from ${contract.id}` : "a promise is broken";
+  return hasDefaultContract(run.recipe) && !run.lacksContract
+    ? `no harm proved, but it differs from ${contract.id}`
+    : "a promise is broken";
 }
 
 /** What a repeat does, judged by an identical request that was sent after all earlier ones had finished. */

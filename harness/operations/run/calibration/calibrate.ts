@@ -9,7 +9,7 @@
  * 5. the writes to tables,
  * 6. the speed,
  * 7. the statements,
- * 8. how a service without keys refuses a repeat,
+ * 8. how a service without keys, or without a contract, refuses a repeat,
  * 9. how a request that fails by design is refunded.
  *
  * Phases never overlap, so no other phase disturbs a sample. The other environments may start during the first five
@@ -32,6 +32,7 @@ import type { Stages } from "../running-order.ts";
 import type { RowRules } from "../sending/setup-rows.ts";
 import type { Stage } from "../stage.ts";
 import { watchTables } from "../tables/watch-tables.ts";
+import { learnAlreadyDone } from "./already-done.ts";
 import { onlyForRun } from "./failing-plain.ts";
 import { type FittedLoad, type FixedLoad, fittedLoad } from "./fitted-load.ts";
 import { keyFormOf } from "./key-quotes.ts";
@@ -114,7 +115,7 @@ export async function calibrate([given]: readonly [Stage], run?: PlannedRun | Pl
   await greet(given, (run && "upAt" in run && run.upAt) || performance.now());
   // Groups of related messages use only one environment.
   if (given.target.isRelated) return forGroups([given], run);
-  const { stage, notes: ofRequest } = await withLearnedRequest(given, run !== undefined && "scenarios" in run);
+  const { stage, notes: ofRequest } = await withLearnedRequest(given);
   const { first, rules, notes } = await withSetups(stage);
   const plain = await checkPlainRequests(first);
   const found = { ...plain, notes: [...ofRequest, ...notes, ...plain.notes, ...webhookNotes(first)] };
@@ -140,7 +141,7 @@ export async function calibrate([given]: readonly [Stage], run?: PlannedRun | Pl
   };
   try {
     const fitted: Fitted = "isShared" in run ? { stages: [first] as const } : await fitTo(first, run, found, join);
-    const repeats = await learnRefusedRepeats(first, { ...found, ...fitted });
+    const repeats = (await learnRefusedRepeats(first, { ...found, ...fitted })) ?? (await learnAlreadyDone(first));
     const stages = repeats
       ? changed(fitted.stages, ({ target }) => ({ target: { ...target, contract: repeats.contract } }))
       : fitted.stages;
@@ -157,13 +158,10 @@ export async function calibrate([given]: readonly [Stage], run?: PlannedRun | Pl
 }
 
 /** The first phase. It learns the key format. With `--url`, it also learns the outcome and the rows of `--effects`. */
-export async function withLearnedRequest(
-  given: Stage,
-  isRun = false,
-): Promise<{ stage: Stage; notes: readonly string[] }> {
+export async function withLearnedRequest(given: Stage): Promise<{ stage: Stage; notes: readonly string[] }> {
   const list = await openList(given);
   const { contract, notes } = await keyFormOf(given);
-  const lesson = await learnRequest({ ...given, target: { ...given.target, contract } }, list, isRun);
+  const lesson = await learnRequest({ ...given, target: { ...given.target, contract } }, list);
   return { stage: withTarget(given, lesson.target), notes: [...notes, ...lesson.notes] };
 }
 

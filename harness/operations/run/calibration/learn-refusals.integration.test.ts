@@ -32,7 +32,9 @@ async function against(args: readonly string[], isBroken = false) {
   await once(server.listen(0, "127.0.0.1"), "listening");
   const url = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
   const flags = ["--url", url, "--request", "POST /p", "--body", '{"valor":500}', "--contract", "neutral", "--verbose"];
-  const { code, stdout, stderr } = await idemproof([...args, ...flags], { directory: await temporaryFiles({}) });
+  const { code, stdout, stderr } = await idemproof([...args, ...flags, "--responses-only"], {
+    directory: await temporaryFiles({}),
+  });
   return { code, output: stdout + stderr };
 }
 

@@ -5,6 +5,7 @@
 
 import type { AttemptPlan } from "../../../model/run/scenario.ts";
 import { type Contract, matches, matchesAny } from "../../../model/target/contract.ts";
+import { DEFAULT_PROFILE } from "../../../model/target/harm-only.ts";
 import { isRefusal, patternsOf } from "../../../model/target/known-responses.ts";
 import { excerpt, type Outcome } from "../../../model/target/operation.ts";
 import { redactedOutcome } from "../../../model/target/secrets.ts";
@@ -19,7 +20,7 @@ interface Known {
   readonly repeatsReference: boolean;
 }
 
-interface RefusedRepeats {
+export interface RefusedRepeats {
   readonly contract: Contract;
   readonly notes: readonly string[];
 }
@@ -52,8 +53,10 @@ export async function learnRefusedRepeats(
 }
 
 function promisesKeys({ contract, records, deliveries }: TargetFile): boolean {
-  const { extends: profile, key, inFlight, mismatch, leaseMs, retentionMs } = contract;
-  return profile !== "neutral" || [key, inFlight, mismatch, leaseMs, retentionMs, records, deliveries].some(Boolean);
+  const { extends: profile = DEFAULT_PROFILE, key, inFlight, mismatch, leaseMs, retentionMs } = contract;
+  return (
+    profile !== DEFAULT_PROFILE || [key, inFlight, mismatch, leaseMs, retentionMs, records, deliveries].some(Boolean)
+  );
 }
 
 /** Whether any operation put its idempotency key into a row, a statement, or an outgoing call. */

@@ -10,12 +10,13 @@ import { traceFieldsOf } from "../../../model/run/trace-ids.ts";
 import {
   type Contract,
   matches,
-  partsOfContractId,
+  matchesAny,
   patternsText,
   type ResponsePattern,
 } from "../../../model/target/contract.ts";
 import { OF_A_RESULT, OF_AN_ATTEMPT } from "../../../model/target/english-words.ts";
 import { errorCodeOf } from "../../../model/target/error-code.ts";
+import { isNeutral } from "../../../model/target/harm-only.ts";
 import { learnedStatus } from "../../../model/target/inner-error.ts";
 import type { Responded } from "../../../model/target/operation.ts";
 import { saysInProgress } from "../../../model/target/retry-signal.ts";
@@ -24,6 +25,9 @@ import type { Sent } from "../calibration/plain-request.ts";
 import { ID_CHARACTERS_MIN, idIn, idPointers } from "./created.ts";
 import type { Lesson } from "./learn-list.ts";
 import { isServed } from "./limit-refusals.ts";
+
+/** A service may store its response a moment after it has sent it. */
+export const STORED_WITHIN_MS = 1_000;
 
 export interface FirstRequests {
   readonly plain: Sent;
@@ -34,23 +38,33 @@ export interface FirstRequests {
 }
 
 /**
- * Learns whether a 409 to a retry of a successful request means "already done". Applies only to the `neutral` contract,
- * which promises no status for retries. A second key must also get a 409 that does not ask the client to wait.
+ * Learns whether a retry of a success gets its own status for "already done", such as 208 or 409. Applies only to the
+ * `neutral` contract, which promises no status for retries. A second key must get it too, without being asked to wait.
  * `repeatLater` retries that second key after a pause.
  */
 export async function withAlreadyDone(
   target: Target,
-  { repeat }: FirstRequests,
+  { plain, repeat }: Pick<FirstRequests, "plain" | "repeat">,
   repeatLater: () => Promise<Sent>,
 ): Promise<Lesson> {
-  const first = partsOfContractId(target.contract.id).profile === "neutral" ? finalConflict(repeat) : undefined;
-  const second = first && finalConflict(await repeatLater());
-  if (first === undefined || second === undefined) return { target, notes: [] };
-  const pattern = patternsOf(first).find((one) => matches(one, second)) ?? { status: 409 };
+  const doneIn = (sent: Sent) => finalConflict(sent) ?? otherSuccess(target, plain, sent);
+  const first = isNeutral(target.contract) ? doneIn(repeat) : undefined;
+  const second = first && doneIn(await repeatLater());
+  if (first === undefined || second === undefined || learnedStatus(second) !== learnedStatus(first))
+    return { target, notes: [] };
+  const status = learnedStatus(first);
+  const pattern = (status === 409 ? patternsOf(first) : []).find((one) => matches(one, second)) ?? { status };
   return {
     target: withReplay(target, { statuses: [...target.contract.replay.statuses, pattern] }),
     notes: [`a repeat of a success gets ${patternsText([pattern])}. That response counts as "already done"`],
   };
+}
+
+/** A success or a "see other" whose status differs from that of the first response, and is not yet known as a replay. */
+function otherSuccess({ contract }: Target, { outcome: first }: Sent, { outcome }: Sent): Responded | undefined {
+  if (first.kind !== "responded" || outcome.kind !== "responded" || outcome.status === first.status) return undefined;
+  const isSuccess = learnedStatus(outcome) < 300 || outcome.status === 303;
+  return isSuccess && !matchesAny(contract.replay.statuses, outcome) && !saysInProgress(outcome) ? outcome : undefined;
 }
 
 function finalConflict({ outcome }: Sent): Responded | undefined {

@@ -15,7 +15,7 @@ import { firstCallerOf, isSuccess, type Sent, sendPatiently } from "../calibrati
 import { checkResponse } from "../calibration/plain-response.ts";
 import { AttemptBuilder } from "../sending/attempt-builder.ts";
 import type { Stage } from "../stage.ts";
-import { isReplayEqual, withAlreadyDone, withTraceIds } from "./first-repeat.ts";
+import { isReplayEqual, STORED_WITHIN_MS, withAlreadyDone, withTraceIds } from "./first-repeat.ts";
 import { checkKeyPlace } from "./key-place-check.ts";
 import { type Lesson, learnList, type Send } from "./learn-list.ts";
 import { redirectedTarget } from "./redirect.ts";
@@ -28,11 +28,8 @@ type Scalar = string | number | boolean;
 /** A smaller cap needs all its requests for the race. */
 const REPEATS_FROM_OBJECTS = 20;
 const REDIRECTS_MAX = 3;
-/** A service may store its response a moment after it has sent it. */
-const STORED_WITHIN_MS = 1_000;
 
-/** `isRun` is false for a load or a benchmark, which need no outcome fields. */
-export async function learnRequest(given: Stage, list: PagedList | undefined, isRun: boolean): Promise<Lesson> {
+export async function learnRequest(given: Stage, list: PagedList | undefined): Promise<Lesson> {
   const { remote } = given.target;
   if (!remote?.isDirect) return { target: given.target, notes: [] };
   const send = senderOf(given);
@@ -49,7 +46,7 @@ export async function learnRequest(given: Stage, list: PagedList | undefined, is
     other: plain,
   };
   const keyAdvice = first && (await checkKeyPlace(stage, send, first));
-  const findsOutcome = isRun && remote.findsOutcome && outcomeCandidates(stage.target).length > 0;
+  const findsOutcome = remote.findsOutcome && outcomeCandidates(stage.target).length > 0;
   const found = findsOutcome ? await withOutcome(stage, send, plain) : stage.target;
   const listed = list
     ? await learnList({ stage: { ...stage, target: found }, list, send }, plain, other).catch((cause: unknown) => {

@@ -105,7 +105,7 @@ async function run(name: string, env: object, sql: string) {
     contract: "neutral",
     size: "small",
     effects: undefined,
-    tables: { watch: false },
+    tables: { watch: false, undecided: "warn" },
     rules: { covered: sql },
   });
   const options = ["--quick", "--seed", "7", "--only", "retry-after-answer", "--no-minimise", "--json"];

@@ -54,6 +54,7 @@ interface Parts {
 
 export class TableWatch {
   readonly #parts: Parts;
+  #unseen: readonly string[] = [];
   #failure: string | null = null;
   /** When the run began, by `Date.now()`. */
   readonly #startMs: number;
@@ -266,8 +267,15 @@ export class TableWatch {
       stores: stores.map(clean),
       missesWrites,
       unread: unread.map(({ table, command }) => ({ table: clean(table), command })),
+      ...(this.#unseen.length > 0 && { unseen: this.#unseen.map(clean) }),
       isStreamLost: this.#failure !== null,
     };
+  }
+
+  /** Notes which tables the requests so far have written, although no change log shows them. */
+  async findUnseenWrites(): Promise<void> {
+    const found = await Promise.all(this.#parts.found.logs.map((log) => log.changedUnseen?.() ?? []));
+    this.#unseen = [...new Set(found.flat())];
   }
 
   get hasLog(): boolean {

@@ -86,6 +86,7 @@ async function begin(first: Stage, logs: readonly ChangeLog[], shared: SharedNam
   if (isRun && (await watch.findStrayWork(speaksOfWork(target.file))))
     await sendSamples(first, watch, shared.names, "footprint-of-job");
   else if (await watch.forgetMixedSamples()) await sendSamples(first, watch, shared.names, "second-footprint");
+  await watch.findUnseenWrites();
 }
 
 function noteOutcome({ names, successes }: SharedNames, attempt: Attempt, outcome: Outcome): void {

@@ -7,6 +7,8 @@ export interface ChangeLog extends AsyncDisposable {
   /** The tables whose changes the log no longer shows, named as in `tables.ignore`. `omitted` gives the reason. */
   readonly lost?: readonly string[];
   readonly unread?: readonly UnreadWrite[];
+  /** Returns the tables that this log cannot show, and that have changed since it began. It reads all their rows. */
+  changedUnseen?(): Promise<readonly string[]>;
   /** Returns the tables as of the last reading. */
   tables(): readonly TableShape[];
   /** Returns the current log position. No commit so far has a higher one. */

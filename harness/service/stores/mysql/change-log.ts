@@ -33,6 +33,8 @@ export async function openChangeLog(
       ComparedLog.open({
         reason: `MySQL gave no binary log (${messageOf(error)})`,
         read: (limit, skipped) => session.use((one) => allRows(one, limit, skipped)),
+        digest: ({ name }) =>
+          session.use(async (one) => JSON.stringify((await one.query(`checksum table ${quoted(name)}`)).rows)),
         [Symbol.asyncDispose]: () => session[Symbol.asyncDispose](),
       }),
     );

@@ -71,6 +71,9 @@ test("a partition has the name of its table, and an unlogged table is named as o
   await run("create table parts_1 partition of parts for values from (0) to (9); insert into parts values (1)");
   expect(await changesIn(log)).toEqual([["parts", null, { id: "1" }]]);
   expect(log.omitted).toEqual(["unlogged tables have no change stream: scratch"]);
+  expect(await log.changedUnseen?.()).toEqual([]);
+  await run("insert into scratch values (1)");
+  expect(await log.changedUnseen?.()).toEqual(["scratch"]);
 });
 
 test("money is a decimal, and an array is JSON", async () => {

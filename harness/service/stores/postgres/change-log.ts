@@ -8,6 +8,7 @@ import { randomBytes } from "node:crypto";
 import { messageOf } from "../../../core/fail.ts";
 import { SerialQueue } from "../../../core/serial-queue.ts";
 import { type ChangeLog, type Commit, type RowChange, truncationOf } from "../changes/change-log.ts";
+import { watchUnseen } from "../changes/unseen-tables.ts";
 import { ServerClock } from "../server-clock.ts";
 import type { ChangeLogOptions } from "../store.ts";
 import type { Cell } from "../written-row.ts";
@@ -45,6 +46,7 @@ export async function openChangeLog(url: string, options: ChangeLogOptions): Pro
 }
 
 class SlotLog implements ChangeLog {
+  changedUnseen = async (): Promise<readonly string[]> => [];
   readonly #url: string;
   readonly #options: ChangeLogOptions;
   readonly #slot = `idemproof_${randomBytes(8).toString("hex")}`;
@@ -87,6 +89,15 @@ class SlotLog implements ChangeLog {
     this.#tables = await storedTables(session);
     if (isOwnDatabase) this.#tables = await withFullIdentity(session, this.#tables);
     for await (const [table, cells] of presentRows(session, this.#tables)) this.#memory.remember(table, cells);
+    const unlogged = [...this.#tables].filter(([, { isUnlogged }]) => isUnlogged);
+    this.changedUnseen = await watchUnseen(
+      unlogged.map(([stored, { shape }]) => [shape.name, () => this.#digest(stored)]),
+    );
+  }
+
+  /** Each write gives its row a new `xmin`. */
+  #digest(stored: string): Promise<string> {
+    return this.#value(`select concat(count(*), ' ', sum(xmin::text::bigint)) from ${stored}`);
   }
 
   get rewrite() {

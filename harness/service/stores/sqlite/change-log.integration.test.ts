@@ -106,6 +106,15 @@ test("an insert that gives way leaves `total_changes()` as it is", async () => {
   expect(await changesIn(log)).toEqual([]);
 });
 
+test("a table of the user's file that is too large to compare still shows that it has changed", async () => {
+  const { path, run } = await service(`create table wallets (id integer primary key, balance int);
+    with recursive r(i) as (select 0 union all select i + 1 from r) insert into wallets select i, 5 from r limit 10001`);
+  await using log = await opened(path, false);
+  expect(await log.changedUnseen?.()).toEqual([]);
+  run("update wallets set balance = 4 where id = 7");
+  expect(await log.changedUnseen?.()).toEqual(["wallets"]);
+});
+
 test.each([0, 10_000])(
   "an insert that replaces a row shows it, and one that gives way does not (%i more rows)",
   async (more) => {

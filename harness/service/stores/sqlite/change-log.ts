@@ -5,7 +5,7 @@
 import { existsSync } from "node:fs";
 import { basename } from "node:path";
 import { messageOf } from "../../../core/fail.ts";
-import type { ChangeLog } from "../changes/change-log.ts";
+import type { ChangeLog, TableShape } from "../changes/change-log.ts";
 import { ComparedLog, type TableRows } from "../compared-log.ts";
 import type { ChangeLogOptions } from "../store.ts";
 import { quoted, rowText, storedTables, valuesOf } from "./table-shapes.ts";
@@ -22,6 +22,7 @@ export async function openChangeLog(path: string, options: ChangeLogOptions): Pr
     return await ComparedLog.open({
       reason: `${name} is outside \${scratch}`,
       read: (limit, skipped) => allRows(file, limit, skipped),
+      digest: (table) => digestOf(file, table),
       [Symbol.asyncDispose]: () => file[Symbol.asyncDispose](),
     });
   } catch (error) {
@@ -29,6 +30,14 @@ export async function openChangeLog(path: string, options: ChangeLogOptions): Pr
     options.signal.throwIfAborted();
     return `${name} could not be watched (${messageOf(error)})`;
   }
+}
+
+/** SQLite has no hash function. The sum and the total length of each column show an insert, and most updates. */
+async function digestOf(file: WatchedFile, { name, columns }: TableShape): Promise<string> {
+  const sums = Object.keys(columns).map((one) => `total(${quoted(one)}) || ' ' || total(length(${quoted(one)}))`);
+  return JSON.stringify(
+    await file.read([`select cast(count(*) as text), ${sums.join(", ")} from watched.${quoted(name)}`]),
+  );
 }
 
 async function allRows(file: WatchedFile, limit: number, skipped: readonly string[]): Promise<readonly TableRows[]> {

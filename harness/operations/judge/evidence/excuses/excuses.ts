@@ -5,6 +5,7 @@
 import type { Excuse } from "../../../../model/run/excuse.ts";
 import type { History, Recorded } from "../../../../model/run/history.ts";
 import { isShed, isUnderLoad } from "../../../../model/run/shed-load.ts";
+import { isNeutral } from "../../../../model/target/harm-only.ts";
 import { isVariation } from "../keys/told-apart.ts";
 import { oncePerHistory } from "../once.ts";
 import { isErrorOrTimeout, isTimeout, repeatedErrors } from "./errors.ts";
@@ -40,8 +41,14 @@ function excuseOf(history: History, error: Recorded, isStored: boolean): Excuse 
   if (isUnderLoad(history.scenario) && isShed(error.outcome)) return "shed-load";
   if (isStored) return "stored-error";
   const isOddKey = error.attempt.malformed !== null && history.contract.key.malformed === "undocumented";
-  if (!isTimeout(error) && (isOddKey || isVariation(error.attempt))) return "unusual-value";
+  if (!isTimeout(error) && (isOddKey || isVariation(error.attempt) || refusesPayload(history, error)))
+    return "unusual-value";
   return explanationOf(history, error, OF_LOAD);
+}
+
+/** A service that promises nothing about a used key with another payload may refuse it in any way. */
+function refusesPayload({ contract }: History, { attempt: { payload } }: Recorded): boolean {
+  return isNeutral(contract) && contract.mismatch === "undocumented" && ["other", "changed"].includes(payload.kind);
 }
 
 /** Whether the error is excused only by a slow machine. */

@@ -41,6 +41,12 @@ export function isToldApart(history: History, { attempt }: Recorded): boolean {
   return variationsShown(history).has(nameOf(attempt));
 }
 
+/** Whether one outcome field has a value that no service can take for the default one. */
+export function isClearChange(payload: Payload): boolean {
+  const variation = variationOf(payload);
+  return payload.kind === "changed" && (variation === null || NEVER_EQUAL.includes(variation));
+}
+
 function variationOf(payload: Payload): VariationName | null {
   return payload.kind === "changed" ? (payload.variation ?? null) : null;
 }
