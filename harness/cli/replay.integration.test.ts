@@ -165,6 +165,7 @@ test("a run with --url is replayed with its headers given again, and no file con
   const header = ["--header", `authorization: Bearer ${secret}`];
   await idemproof([
     ...["run", "--url", `http://127.0.0.1:${port}`, "--request", "POST /orders", "--body", `{"amount":1}`],
+    ...["--contract", "strict"],
     ...["--outcome", "/amount", ...header, "--only", "retry-after-answer", "--report-dir", run],
   ]);
   const file = join(run, "report.json");

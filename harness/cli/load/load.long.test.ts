@@ -98,7 +98,11 @@ describe.concurrent("a load", { timeout: 240_000 }, () => {
     ["verbatim", { DEFECT: "lease-ends" }, 1],
     ["current-state", {}, 3],
   ])("without effects, passes only if the responses would show a duplicate (%s, %o)", async (body, env, exitCode) => {
-    const target = await targetWith(env, { effects: undefined, contract: { extends: "neutral", replay: { body } } });
+    const target = await targetWith(env, {
+      effects: undefined,
+      tables: { undecided: "warn" },
+      contract: { extends: "neutral", replay: { body } },
+    });
     expect((await loaded(target, "--rate 60 --duration 2 --timeout 20s --mix duplicates=50")).code).toBe(exitCode);
   });
 
