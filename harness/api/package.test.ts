@@ -15,6 +15,8 @@ const { minVersion, satisfies } = createRequire(import.meta.url)("semver") as {
 
 interface Package {
   readonly dev?: boolean;
+  readonly inBundle?: boolean;
+  readonly peerDependencies?: Readonly<Record<string, string>>;
   readonly engines?: { readonly node?: string };
 }
 
@@ -30,6 +32,35 @@ test("every package that comes with an installation accepts the oldest Node.js t
   expect(refusing).toEqual([]);
   // npm ignores the overrides of an installed package, so the lock file would show versions that users do not get.
   expect(overrides).toBeUndefined();
+});
+
+/** Packages that work with any copy of their peer. */
+const SAFE_PEERS = [
+  // Only for metrics, which we leave off.
+  "@redis/client needs @opentelemetry/api",
+  // It has its own ajv as a dependency too, and adds plain formats to the instance that it gets.
+  "ajv-formats needs ajv",
+  // Types only.
+  "mysql2 needs @types/node",
+  // pg gives the pool its own class of clients.
+  "pg-pool needs pg",
+];
+
+test("each package ships together with its peer, so that npm cannot give it the user's copy", async () => {
+  const { packages } = (await read("package-lock.json")) as { packages: Record<string, Package> };
+  const apart = Object.entries(packages).flatMap(([path, { dev, inBundle, peerDependencies = {} }]) =>
+    Object.keys(path === "" || dev ? {} : peerDependencies).flatMap((name) => {
+      const peer = packages[`${path}/node_modules/${name}`] ?? packages[`node_modules/${name}`];
+      const isTogether = peer === undefined || peer.dev || (inBundle && peer.inBundle);
+      return isTogether ? [] : `${path.split("node_modules/").at(-1)} needs ${name}`;
+    }),
+  );
+  expect(apart, "add both packages to bundleDependencies").toEqual(SAFE_PEERS);
+});
+
+test("our own peers allow any version, so that the user's version never stops the install", async () => {
+  const { peerDependencies } = (await read("package.json")) as Required<Package>;
+  expect(new Set(Object.values(peerDependencies))).toEqual(new Set(["*"]));
 });
 
 test("the built command can be executed, as `npx idemproof` in a checkout needs it", async () => {

@@ -5,7 +5,7 @@
 
 import { execFile } from "node:child_process";
 import { existsSync, readFileSync } from "node:fs";
-import { mkdtemp, readdir, readFile, rm } from "node:fs/promises";
+import { cp, mkdtemp, readdir, readFile, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { basename, dirname, join, resolve } from "node:path";
 import { promisify } from "node:util";
@@ -16,6 +16,7 @@ import { replaceFiles } from "../../core/replace-files.ts";
 import { PACK_LIMIT } from "../../service/machine/program.ts";
 import { isWithin } from "../../service/sandbox/paths.ts";
 import { valueIn } from "../../target-file/file-value.ts";
+import { bundledFoldersIn } from "./bundled-packages.ts";
 import type { CiProject } from "./ci-project.ts";
 
 export type PackageSource =
@@ -73,7 +74,7 @@ export async function packOwnPackage(file: string): Promise<void> {
   const folder = await mkdtemp(join(tmpdir(), "idemproof-pack-"));
   try {
     await packInto(folder);
-    const [packed = ""] = await readdir(folder);
+    const packed = (await readdir(folder)).find((name) => name.endsWith(".tgz")) ?? "";
     replaceFiles([{ path: file, content: await readFile(join(folder, packed)) }]);
   } catch (error) {
     if (error instanceof Failure) throw error;
@@ -88,14 +89,17 @@ export async function packOwnPackage(file: string): Promise<void> {
  * Uses `npm pack` only in a clone. npm 10 runs `prepare` even with `--ignore-scripts`, and only a clone has the sources
  * for that.
  */
-function packInto(folder: string): Promise<unknown> {
+async function packInto(folder: string): Promise<unknown> {
   if (existsSync(join(packageRoot, "tsconfig.json")))
     return run("npm", ["pack", "--silent", "--ignore-scripts", "--pack-destination", folder], {
       cwd: packageRoot,
       ...PACK_LIMIT,
     });
-  const words = ["-czf", join(folder, "idemproof.tgz"), ...LEFT_OUT.map((name) => `--exclude=${name}`)];
+  const copy = join(folder, "package");
+  await cp(packageRoot, copy, { recursive: true, filter: (path) => !LEFT_OUT.includes(basename(path)) });
+  for (const one of bundledFoldersIn(packageRoot))
+    await cp(join(packageRoot, one), join(copy, one), { recursive: true });
   // `COPYFILE_DISABLE` keeps macOS metadata files out of the archive.
   const env = { ...process.env, COPYFILE_DISABLE: "1" };
-  return run("tar", [...words, basename(packageRoot)], { cwd: dirname(packageRoot), env, ...PACK_LIMIT });
+  return run("tar", ["-czf", "idemproof.tgz", "package"], { cwd: folder, env, ...PACK_LIMIT });
 }
