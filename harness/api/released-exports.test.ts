@@ -7,10 +7,9 @@ import { FIXTURES } from "../dev/testing/released-files.ts";
 import * as api from "./index.ts";
 
 const textOf = (...path: readonly string[]): string => readFileSync(join(...path), "utf8");
-const RELEASES = ["2ce031bd", "87ffe7fe", "e2d76d39", "b8c462a7", "e88784bf", "7ec009f5", "e3d817d5"].map((commit) => [
-  commit,
-  JSON.parse(textOf(FIXTURES, commit, "exports.json")),
-]);
+const RELEASES = ["2ce031bd", "87ffe7fe", "e2d76d39", "b8c462a7", "e88784bf", "7ec009f5", "e3d817d5", "914c096d"].map(
+  (commit) => [commit, JSON.parse(textOf(FIXTURES, commit, "exports.json"))],
+);
 
 test.each(RELEASES)("the API has every value and type that %s exported", (_, released) => {
   expect(Object.keys(api)).toEqual(expect.arrayContaining(released.values));

@@ -16,6 +16,7 @@ const releases: Record<string, string[]>[] = [
   "e88784bf",
   "7ec009f5",
   "e3d817d5",
+  "914c096d",
 ].map((release) => JSON.parse(readFileSync(join(FIXTURES, release, "options.json"), "utf8")));
 
 test.each([...new Set(releases.flatMap(Object.keys))])("%s has every flag that a release gave it", async (command) => {

@@ -18,14 +18,14 @@ import { readTarget } from "../target-file/target-file.ts";
 const jsonAt = async (path: string) => JSON.parse(await readFile(path, "utf8"));
 
 describe.each([
-  ["e2d76d39", [], []],
-  ["b8c462a7", [], []],
-  ["e88784bf", ["rivals"], []],
-  ["7ec009f5", ["rivals"], ["states"]],
-  ["e3d817d5", ["rivals"], ["states", "changes", "unchanged", "stopped"]],
+  ["e2d76d39", ["defects", "contract"], ["wallet"]],
+  ["b8c462a7", ["defects", "contract"], ["wallet"]],
+  ["e88784bf", ["defects", "contract", "rivals"], ["wallet"]],
+  ["7ec009f5", ["defects", "contract", "rivals"], ["wallet", "states"]],
+  ["e3d817d5", ["defects", "contract", "rivals"], ["wallet", "states", "changes", "unchanged", "stopped"]],
+  ["914c096d", ["defects", "against", "no-contract"], ["guessed", "responses-only"]],
 ])("%s", (release, failing, others) => {
-  const FAILING = ["defects", "contract", ...failing];
-  const RUNS = ["wallet", ...others, ...FAILING];
+  const RUNS = [...others, ...failing];
   const KEPT = join(FIXTURES, release);
   const TARGETS = RUNS.filter((folder) => existsSync(join(KEPT, folder, "target.yaml")));
 
@@ -42,17 +42,20 @@ describe.each([
   test.each(RUNS)("the history in %s gets the results of its release", async (folder) => {
     const before = await readReport(await unpacked(join(KEPT, folder), "report.json"));
     const { report } = await storedRun(await unpacked(join(KEPT, folder), "history.ndjson"));
-    expect(report.verdict === "fail").toBe(FAILING.includes(folder));
+    expect(report.verdict === "fail").toBe(failing.includes(folder));
     expect(report.attempts).toBe(before.attempts);
     expect(differencesBetween(before, report)).toEqual([]);
   });
 
-  test.each(FAILING)("the known failures in %s are read whole, and still match their run", async (folder) => {
-    const known = (await knownFiles([], await readTarget(join(KEPT, folder, "target.yaml")))) ?? [];
-    expect(known).toMatchObject([await jsonAt(join(KEPT, folder, "known.json"))]);
-    const { report } = await storedRun(await unpacked(join(KEPT, folder), "history.ndjson"));
-    expect(comparedWith(report, known)).toMatchObject({ result: "pass", new: [], fixed: [] });
-  });
+  test.each(failing.filter((folder) => TARGETS.includes(folder)))(
+    "the known failures in %s are read whole, and still match their run",
+    async (folder) => {
+      const known = (await knownFiles([], await readTarget(join(KEPT, folder, "target.yaml")))) ?? [];
+      expect(known).toMatchObject([await jsonAt(join(KEPT, folder, "known.json"))]);
+      const { report } = await storedRun(await unpacked(join(KEPT, folder), "history.ndjson"));
+      expect(comparedWith(report, known)).toMatchObject({ result: "pass", new: [], fixed: [] });
+    },
+  );
 
   test.each(readdirSync(join(KEPT, "schemas")).map((file) => file.split(".")[0]))(
     "the %s schema keeps each key, type, and value",
@@ -67,7 +70,7 @@ describe.each([
 });
 
 test.each(
-  ["7ec009f5", "e3d817d5"].flatMap((release) =>
+  ["7ec009f5", "e3d817d5", "914c096d"].flatMap((release) =>
     readdirSync(join(FIXTURES, release))
       .map((folder) => join(release, folder))
       .filter((folder) => existsSync(join(FIXTURES, folder, "summary.json.gz"))),
@@ -97,15 +100,18 @@ test("the snapshots of e3d817d5 keep their states and their unreached routes", a
   expect(await journeyIn("changes")).toHaveProperty("unreached", { from: "router", routes: ["DELETE /accounts/:id"] });
 });
 
-test("the progress of e3d817d5 is read to its end, with the options that --resume takes over", async () => {
-  const path = await unpacked(join(FIXTURES, "e3d817d5", "stopped"), "progress.ndjson");
+test.each([
+  ["e3d817d5/stopped", ["POST /orders/:id/refund", "POST /orders/:id/charge"]],
+  ["914c096d/guessed", ["POST /fees", "POST /tips"]],
+])("the progress in %s is read to its end, with the options that --resume takes over", async (folder, names) => {
+  const path = await unpacked(join(FIXTURES, folder), "progress.ndjson");
   const last = lastRunIn(dirname(path));
   expect(last).toMatchObject({
     entry: { target: { path: "target.yaml" }, kept: { quick: true, seed: 7 } },
     bytes: (await readFile(path)).length,
   });
   const routes = "routes" in last ? last.routes.earlier.routes : [];
-  expect(routes.map(({ name }) => name)).toEqual(["POST /orders/:id/refund", "POST /orders/:id/charge"]);
+  expect(routes.map(({ name }) => name)).toEqual(names);
 });
 
 interface Schema {
