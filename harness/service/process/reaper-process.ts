@@ -13,6 +13,7 @@ import { isOpenToAll } from "../machine/open-to-all.ts";
 import { retry } from "../retry.ts";
 import type { Confinement } from "../sandbox/confinement.ts";
 import { type CleanupCommand, cleanUp } from "./cleanup-command.ts";
+import { addToList, listOf, removeAbandoned } from "./directory-list.ts";
 import { launch } from "./launch.ts";
 import { endLeftovers, MARKER } from "./leftover-processes.ts";
 import { ProcessLog } from "./process-log.ts";
@@ -53,6 +54,8 @@ const starts = new Set<Promise<void>>();
 let confinement: Promise<Confinement> | undefined;
 let opened: Confinement | undefined;
 let isEnding = false;
+/** The removal of what killed runs have left. */
+let abandoned: Promise<void> | undefined;
 
 process.on("disconnect", () => void end());
 process.on("message", (message) => void receive(message as ToReaper));
@@ -113,6 +116,8 @@ function makeDirectory({ prefix, owner }: Extract<ToReaper, { do: "make-director
   const base = owner === undefined || isOpenToAll(tmpdir()) ? tmpdir() : "/tmp";
   const directory = mkdtempSync(join(base, prefix));
   directories.add(directory);
+  addToList(directory);
+  abandoned ??= removeAbandoned();
   if (owner) chownSync(directory, owner.uid, owner.gid);
   return directory;
 }
@@ -166,7 +171,8 @@ async function end(): Promise<void> {
   await endLeftovers(marker, [...directories]);
   await Promise.race([Promise.all([...kept.values()].map(({ log }) => log.close())), sleep(LAST_LINES_MS)]);
   for (const left of await Promise.all(cleanups.map(cleanUp))) if (left !== null) reply({ left });
-  for (const directory of directories) await remove(directory);
+  for (const path of [...directories, listOf(process.pid)]) await remove(path);
+  await Promise.race([abandoned, sleep(GRACE_MS)]);
   opened?.saveLeftFiles();
   if (process.connected) process.disconnect();
   setTimeout(() => process.kill(process.pid, "SIGKILL"), THREAD_MS);

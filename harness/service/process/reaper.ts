@@ -14,6 +14,7 @@ import { warn } from "../../core/warning.ts";
 import { listenForTokens } from "../../model/target/tokens.ts";
 import type { OnBlock } from "../sandbox/policy.ts";
 import { type CleanupCommand, cleanUp } from "./cleanup-command.ts";
+import { listOf } from "./directory-list.ts";
 import { endLeftovers } from "./leftover-processes.ts";
 import type { Exit, FromReaper, Owner, StartCommand, ToReaper } from "./reaper-messages.ts";
 
@@ -178,7 +179,7 @@ export class Reaper implements AsyncDisposable {
     if (this.#isDone) return;
     await endLeftovers(this.#marker, this.#directories);
     for (const left of await Promise.all(this.#cleanups.map(cleanUp))) if (left !== null) reportLeft(left);
-    for (const directory of this.#directories) await rm(directory, { recursive: true, force: true });
+    for (const path of [...this.#directories, listOf(this.#process.pid ?? 0)]) await rm(path, { recursive: true, force: true });
   }
 }
 
