@@ -38,17 +38,24 @@ test.each([
     const text = await readFile(output, "utf8");
     expect(text).toMatch(/^ {2}undecided: inconclusive/m);
     expect(text).not.toContain("effects:");
-    const ran = await idemproof([
-      "run",
-      output,
-      "--quick",
-      "--only",
-      "duplicates-at-once,retry-after-answer",
-      "--report-dir",
-      join(directory, `run-${code}`),
-    ]);
+    expect(text + written.stdout + written.stderr).not.toContain("alice-token");
+    expect(written.stderr).toContain("set IDEMPROOF_AUTH_TOKEN to");
+    const env = { IDEMPROOF_AUTH_TOKEN: "alice-token" };
+    const ran = await idemproof(
+      [
+        "run",
+        output,
+        "--quick",
+        "--only",
+        "duplicates-at-once,retry-after-answer",
+        "--report-dir",
+        join(directory, `run-${code}`),
+      ],
+      { env },
+    );
     expect(ran.code, ran.stdout).toBe(code);
-    const page = async () => (await idemproof(["contract", output, "--report", join(directory, `run-${code}`)])).stdout;
+    const page = async () =>
+      (await idemproof(["contract", output, "--report", join(directory, `run-${code}`)], { env })).stdout;
     expect(await page()).toContain(`never executes the operation again. ${code === 0 ? "✓" : "✗"}`);
     await appendFile(output, "patienceMs: 5000\n");
     expect(await page()).not.toContain("✓");

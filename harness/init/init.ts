@@ -14,6 +14,7 @@ import { readyPathsIn } from "../service/source/routes.ts";
 import { mapIn, valueIn } from "../target-file/file-value.ts";
 import { type Arguments, argumentsOf } from "./arguments.ts";
 import { Dialog } from "./dialog.ts";
+import { GivenSecrets } from "./given-secrets.ts";
 import { keyNamesIn, webhookPaths } from "./guessing/code-hints.ts";
 import { withWebhooksApart } from "./guessing/found-webhooks.ts";
 import { handlersIn } from "./guessing/handlers.ts";
@@ -73,7 +74,9 @@ export async function initAndPrint(
   // Copies the environment first, because `init` adds variables for the given credentials while it tries the service.
   const env = { ...process.env };
   using dialog = new Dialog(options.yes ?? false);
-  const { summary: found, output, isStarted } = await initWith(words, options, dialog, handOver);
+  const secrets = new GivenSecrets();
+  const safe = await secrets.outOfOptions(options);
+  const { summary: found, output, isStarted } = await initWith(words, safe, { dialog, secrets, handOver });
   const isDone = found.file !== null && (found.journeys ?? found.operations).length > 0;
   const written = isDone ? await readFile(output.path, "utf8") : "";
   const offers = isDone ? await repositoryNotes(output.path, written, options.ci ?? false, dialog) : [];
@@ -101,9 +104,9 @@ interface Outcome {
 async function initWith(
   words: readonly string[],
   options: InitOptions,
-  dialog: Dialog,
-  handOver?: HandOver,
+  context: { readonly dialog: Dialog; readonly secrets: GivenSecrets; readonly handOver: HandOver | undefined },
 ): Promise<Outcome> {
+  const { dialog, secrets, handOver } = context;
   const given = await argumentsOf(words, options);
   if (options.recordCommand === undefined) {
     const hasTest = Object.values(mapIn(given.partial?.value, ["journeys"])).some(runsTest);
@@ -111,16 +114,18 @@ async function initWith(
       throw new Failure("usage", "found --record-variable without --record-command, expected --record-command too");
     // If a draft remains from a failed test, --record-port names that test's port, and starts no new recording.
     if (options.record && options.recordPort !== undefined && hasTest && isDraft(given.partial?.text ?? ""))
-      return initWith(words, { ...options, record: false }, dialog, handOver);
+      return initWith(words, { ...options, record: false }, context);
   }
   const again = [...(given.traffic?.words ?? []), ...unsavedWords(options)];
   const output = await Output.at(options.output, given.partial, again);
+  // A draft needs the notes too, so they are printed after a failure as well.
+  using _notes = { [Symbol.dispose]: () => secrets.printNotesOn(output.path) };
   // Given only a request, and neither a terminal nor --yes, `init` starts nothing and writes an untested file.
   const mayStart = !given.namesRequest || given.traffic !== null || dialog.mayAllow;
   const maySearch = mayStart && (!given.namesService || (await isVacant(given, options)));
   const service = await serviceOf(options, given.partial, output.path, maySearch, givenWrites(given));
   const chosen = service !== null && isPlainInit(given, options) ? await offerJourney(dialog) : null;
-  if (chosen !== null) return initWith(chosen.words, { ...options, ...chosen.options }, dialog, handOver);
+  if (chosen !== null) return initWith(chosen.words, { ...options, ...chosen.options }, context);
   const invocation = { options, output, dialog, handOver };
   const isWanted = service !== null && wantsJourneys(given, options);
   const journeys = isWanted ? await withJourneys(basicsOf(given.partial, output), given, service, invocation) : null;

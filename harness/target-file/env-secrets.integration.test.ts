@@ -93,12 +93,13 @@ test("the ordinary values of a shell stay readable", async () => {
     TENANT: "11111111-1a1b-4111-8111-111111111111",
     AUTH_PORT: "8080",
     BANK_URL: "https://bank.invalid:8443/v1",
+    KEY_FIELD: "requestId",
     DB_PASSWORD: "refunds",
     CACHE_PASSWORD: "orders",
   };
   for (const [name, value] of Object.entries(values)) vi.stubEnv(name, value);
   const text = Object.values(values).join("\n");
-  expect(await logged({ "api/server.js": 'db.query("insert into refunds")' }, text)).toBe(text);
+  expect(await logged({ "api/server.js": 'db.query("insert into refunds", [requestId])' }, text)).toBe(text);
 });
 
 test("a password stays secret if the code has it only as a default", async () => {

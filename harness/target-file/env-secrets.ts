@@ -22,6 +22,8 @@ const USUAL =
   /^(postgres(ql)?|mariadb|rabbitmq|mongodb|localhost|password|secret|example|default|development|testing|idemproof)$/i;
 /** Matches a value that could also be the name of a route, a table, or a field. */
 const WORDS = /^([A-Z]?[a-z]+([_-][a-z]+)*|[A-Z]+(_[A-Z]+)*)$/;
+/** Matches more such names, as in `KEY_FIELD=requestId`, for a variable that only may hold a secret. */
+const NAME = /^[a-z_./-]+$/i;
 /** These variables hold names that a report shows. A password often equals one of them. */
 const PUBLIC_NAME = /(name|db|database|user|branch|ref)$|^(home|path|tmpdir)$/;
 const NAMED_FILE =
@@ -39,18 +41,18 @@ export function keepProgramSecrets(directory: string, settings: unknown): void {
 }
 
 /** Like `keepProgramSecrets`, without env files. */
-export function keepShellSecrets(directory: string, settings: unknown): void {
-  keepSecretsAround(directory, [], settings);
+export function keepShellSecrets(directory: string): void {
+  keepSecretsAround(directory, [], null);
 }
 
 function keepSecretsAround(directory: string, envFiles: readonly string[], settings: unknown): void {
   const texts = envFiles.map(textAt);
-  const [inShell, inFiles] = [shellVariables(), texts.flatMap(assignmentsIn)];
-  const secretsIn = secretFinder([...inShell, ...inFiles], directory, settings);
+  const inFiles = texts.flatMap(assignmentsIn);
+  const secretsIn = secretFinder(directory, settings, inFiles);
   // Search the whole text too, because an unquoted private key is not parsed as one assignment.
   const keys = texts.flatMap((text) => text.match(/-----BEGIN.*?-----END/gs) ?? []).map((key) => ["", key] as const);
   keepSecret([...inFiles, ...keys].flatMap(secretsIn));
-  keepInherited(inShell.flatMap(secretsIn));
+  keepInherited(shellVariables().flatMap(secretsIn));
 }
 
 function shellVariables(): readonly Variable[] {
@@ -58,8 +60,8 @@ function shellVariables(): readonly Variable[] {
 }
 
 /** The finder omits each value whose redaction would garble a name, a path, a route, or a word that the judge needs. */
-function secretFinder(all: readonly Variable[], directory: string, settings: unknown) {
-  const names = all.filter(
+export function secretFinder(directory: string, settings: unknown = null, inFiles: readonly Variable[] = []) {
+  const names = [...shellVariables(), ...inFiles].filter(
     ([name, value]) => PUBLIC_NAME.test(snakeCased(name)) && secretsInVariable(name, value).length === 0,
   );
   const shown = [directory, ...names.map(([, value]) => value)].join("\n");
@@ -68,9 +70,15 @@ function secretFinder(all: readonly Variable[], directory: string, settings: unk
   return ([name, value]: Variable): readonly string[] =>
     secretsInVariable(name, value).filter((one) => {
       if (one.length < CHARACTERS_MIN || !isLongEnough(one) || USUAL.test(one) || shown.includes(one)) return false;
-      if (WORDS.test(one)) return !described.includes(one) && !isWordOf(project, one, name);
+      const mayBeWord = WORDS.test(one) || (one === value && !namesSecret(name) && NAME.test(one));
+      if (mayBeWord) return !described.includes(one) && !isWordOf(project, one, name);
       return namesSecret(name) || !described.includes(one);
     });
+}
+
+/** Whether the password is a public default, such as `postgres`. */
+export function isUsualPassword(password: string): boolean {
+  return USUAL.test(password) || /^(root|guest|test|admin|mysql)$/.test(password);
 }
 
 /** A line that names the variable, or a password, does not count: it may hold the secret as a default. */

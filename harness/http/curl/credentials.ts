@@ -4,7 +4,7 @@ import { parseJson } from "../../core/json.ts";
 import { withValue } from "../../core/payload-text.ts";
 import { secretsInMessage } from "../../model/target/message-secrets.ts";
 import { SECRET_CHARACTERS_MIN } from "../../model/target/secrets.ts";
-import { isSecretField, isSecretParameter } from "../../model/text/secret-names.ts";
+import { isSecretField, isSecretParameter, SECRET_HEADER } from "../../model/text/secret-names.ts";
 import { isCredentialHeader } from "../samples/key-place.ts";
 import { leavesIn, nameAt, type Sample } from "../samples/sample.ts";
 import { withNames } from "./values.ts";
@@ -19,6 +19,7 @@ export interface Moved {
 type Environment = Readonly<Record<string, string | undefined>>;
 type Move = (value: string, name: string, place: string) => string;
 
+const MAY_HOLD_SECRET = new RegExp(`${SECRET_HEADER.source}|pass|_(url|uri|dsn)$`, "i");
 /** The minimum length of a secret inside another value. A shorter one could match unrelated text. */
 const INNER_CHARACTERS_MIN = 6;
 
@@ -30,7 +31,6 @@ export function withoutCredentials(
 ): { readonly sample: Sample; readonly moved: readonly Moved[] } {
   const moved: Moved[] = [];
   const move: Move = (value, name, place) => {
-    if (value.length < SECRET_CHARACTERS_MIN || value.includes("${")) return value;
     const variable = variableFor(value, name, {
       ...env,
       ...Object.fromEntries(moved.map((one) => [one.name, one.value])),
@@ -38,6 +38,13 @@ export function withoutCredentials(
     if (env[variable] === undefined) moved.push({ name: variable, value, place });
     return `\${env:${variable}}`;
   };
+  return { sample: withCredentialsMoved(sample, keyHeader, move), moved };
+}
+
+/** `toVariable` returns the placeholder for a credential. */
+export function withCredentialsMoved(sample: Sample, keyHeader: string, toVariable: Move): Sample {
+  const move: Move = (value, name, place) =>
+    value.length < SECRET_CHARACTERS_MIN || value.includes("${") ? value : toVariable(value, name, place);
   const headers = Object.entries(sample.headers).map(([name, value]) => [
     name,
     isCredentialHeader(name) && name !== keyHeader.toLowerCase() ? inHeader(name, value, move) : value,
@@ -51,7 +58,7 @@ export function withoutCredentials(
     headers: Object.fromEntries(headers),
     body: withFields(sample.body, (text, name, place) => (isSecretField(name) ? move(text, name, place) : text)),
   };
-  return { sample: withoutInnerSecrets(named, move), moved };
+  return withoutInnerSecrets(named, move);
 }
 
 /** Moves the secrets that no field name reveals, such as the password in a URL. */
@@ -102,7 +109,7 @@ function inForm(body: string, change: Move): string {
  * shell may have expanded it.
  */
 export function variableFor(value: string, name: string, env: Environment): string {
-  const known = Object.keys(env).find((one) => env[one] === value && /^\w+$/.test(one) && isCredentialHeader(one));
+  const known = Object.keys(env).find((one) => env[one] === value && /^\w+$/.test(one) && MAY_HOLD_SECRET.test(one));
   const usual = `IDEMPROOF_AUTH_${name.toUpperCase().replaceAll(/\W/g, "_")}`;
   let free = usual;
   for (let number = 2; env[free] !== undefined; number += 1) free = `${usual}_${number}`;

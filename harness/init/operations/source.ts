@@ -3,18 +3,17 @@
 import { bodyText, headersIn } from "../../api/target/direct-target.ts";
 import { Failure } from "../../core/fail.ts";
 import { warn } from "../../core/warning.ts";
-import { withoutCredentials } from "../../http/curl/credentials.ts";
 import { connectionOptions, curlRequest } from "../../http/curl/curl-request.ts";
 import { flagOf } from "../../http/curl/options.ts";
 import { isCurl } from "../../http/curl/words.ts";
 import { USUAL_PLACE } from "../../http/samples/key-place.ts";
 import { nameAt, type Sample } from "../../http/samples/sample.ts";
-import { keepSecret } from "../../model/target/secrets.ts";
 import { callerHeaders, givenCandidate } from "../../operations/detect/given-request.ts";
 import type { ProjectFiles } from "../../service/source/project-files.ts";
 import { mapIn } from "../../target-file/file-value.ts";
 import type { Arguments } from "../arguments.ts";
 import type { Dialog } from "../dialog.ts";
+import { GivenSecrets } from "../given-secrets.ts";
 import { isDeclaredKeyless } from "../keyless/try-keyless.ts";
 import type { InitOptions } from "../options.ts";
 import { commandNamesIn, keyPlaceOf, ownCandidates, type PartialFile } from "../partial.ts";
@@ -109,10 +108,10 @@ export async function foundSource(
     return { candidates: [], caller: { headers: choices.headers }, origin: null, notes: [] };
   if (line === "") throw new Failure("usage", NO_REQUEST);
   const body = options.body ?? (await dialog.text("Its body?", "{}"));
-  return {
-    ...fromWords([], await initChoicesOf({ ...options, request: [line.replace(/^\//, "POST /")], body })),
-    found,
-  };
+  const secrets = new GivenSecrets();
+  const typed = await secrets.outOfOptions({ request: [line.replace(/^\//, "POST /")], body });
+  const source = fromWords([], await initChoicesOf({ ...options, ...typed }));
+  return { ...source, notes: [...secrets.notes(), ...source.notes], found };
 }
 
 /** Reads the webhook's route from `--request` or from a URL argument. */
@@ -157,13 +156,9 @@ function fromCurl(words: readonly string[], choices: InitChoices): InitSource {
       `warning: a target file cannot hold ${ignored} of the curl command. \`run --curl\` takes certificates, proxies, and -L`,
     );
   const keyHeader = choices.key !== null && "header" in choices.key ? choices.key.header : "";
-  const { sample, moved } = withoutCredentials(pasted, process.env, keyHeader);
-  // Puts the credentials into environment variables, so that `init` reads them in the same way as a later run.
-  for (const { name, value } of moved) process.env[name] = value;
-  keepSecret(moved.map(({ value }) => value));
-  const source = fromSample(sample, choices, origin);
-  const notes = moved.map(({ name, place }) => `the file holds no credentials: set ${name} to ${place} before a run`);
-  return { ...source, notes: [...notes, ...source.notes] };
+  const secrets = new GivenSecrets();
+  const source = fromSample(secrets.outOfRequest(pasted, keyHeader), choices, origin);
+  return { ...source, notes: [...secrets.notes(), ...source.notes] };
 }
 
 async function initChoicesOf({

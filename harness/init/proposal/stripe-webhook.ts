@@ -2,6 +2,7 @@
 
 import { ranked } from "../../http/samples/sample.ts";
 import { probeRoute, type Traffic } from "../../http/traffic.ts";
+import { withEnvironment } from "../../target-file/environment-values.ts";
 import { mapIn } from "../../target-file/file-value.ts";
 import type { Given } from "./proposal.ts";
 
@@ -12,7 +13,9 @@ export function webhookSecretOf({ place }: Given, sender: string): unknown {
   const isOwn = (name: string): boolean => name.includes(sender.toUpperCase());
   const secrets = Object.entries(mapIn(place, ["start", "env"])).filter(
     // For Stripe, only a `whsec_` value counts. Its other secret is the API key.
-    ([name, one]) => String(one).startsWith("whsec_") || (sender !== "stripe" && isOwn(name) && /SECRET$/.test(name)),
+    ([name, one]) =>
+      String(withEnvironment(one, process.env).value).startsWith("whsec_") ||
+      (sender !== "stripe" && isOwn(name) && /SECRET$/.test(name)),
   );
   const rankOf = (name: string): number =>
     isOwn(name) ? -1 - Number(/HOOK|SIGNING/.test(name)) : Number(/STRIPE/.test(name));

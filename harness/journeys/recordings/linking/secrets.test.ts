@@ -1,4 +1,5 @@
 import { expect, test } from "vitest";
+import { keepInherited } from "../../../model/target/secrets.ts";
 import { basic, type RawRequest, recorded } from "../recorded.ts";
 import { SAME_BASE } from "./base-path.ts";
 import { Linking } from "./linking.ts";
@@ -74,4 +75,19 @@ test("a card token, a key, and a plain word stay as they are", () => {
     base: SAME_BASE,
   };
   expect(new Linking(one, known, {}).request).toEqual(one.request);
+});
+
+test("a secret of the shell and a constant random header are secrets under any name, but a nonce is not", () => {
+  keepInherited(["madeup-of-shell"]);
+  const requests = ["/orders", "/refunds"].map((url, index) => {
+    const headers = [
+      ["X-Partner", "madeupZq7Lw2Xv9"],
+      ["X-Nonce", `a1b2c3d4e5f6g${index}`],
+    ] as const;
+    return recorded({ method: "POST", url, headers, body: '{"via":"madeup-of-shell"}' });
+  });
+  const known = { steps: [], secrets: new Secrets({ requests }), defaults: {}, guesses: new Map(), base: SAME_BASE };
+  const text = JSON.stringify(requests.map((one) => new Linking(one, known, {}).request));
+  expect(text).not.toContain("madeup");
+  expect(known.secrets.hidden({ kind: "header", name: "x-nonce", value: "a1b2c3d4e5f6g0" })).toBeUndefined();
 });

@@ -6,12 +6,12 @@
 import { offersIn } from "../../../http/actions/offers.ts";
 import { type Slot, slotName, slotsOf } from "../../../http/actions/slots.ts";
 import { type Moved, variableFor } from "../../../http/curl/credentials.ts";
-import { isCredentialHeader } from "../../../http/samples/key-place.ts";
+import { isCredentialHeader, isLikelyKey } from "../../../http/samples/key-place.ts";
 import type { Sample } from "../../../http/samples/sample.ts";
 import { TEST_PASSWORD, TEST_SECRET } from "../../../http/samples/test-values.ts";
 import { allSecretsIn, secretsInMessage } from "../../../model/target/message-secrets.ts";
 import { secretsInPath } from "../../../model/target/path-secrets.ts";
-import { keepSecret, SECRET_CHARACTERS_MIN } from "../../../model/target/secrets.ts";
+import { keepSecret, keptSecrets, SECRET_CHARACTERS_MIN } from "../../../model/target/secrets.ts";
 import {
   CSRF_NAME,
   isCardField,
@@ -22,6 +22,7 @@ import {
   PASSWORD_FIELD,
   SESSION_COOKIE,
 } from "../../../model/text/secret-names.ts";
+import { secretsInVariable } from "../../../target-file/variable-secrets.ts";
 import { basic, type Recording } from "../recorded.ts";
 
 /** A secret that is safe to replace anywhere. A short text or a plain word could also be part of other values. */
@@ -63,7 +64,9 @@ export class Secrets {
         .filter(({ name }) => /token$|jwt/i.test(name) || isSecretSlot({ kind: "field", name, value: "" }))
         .map(({ value }) => value),
     ]);
-    const distinct = [...new Set([...secrets, ...found])].filter((one) => DISTINCT.test(one) && !OURS.includes(one));
+    const distinct = [...new Set([...secrets, ...found, ...unnamedSecretsIn(requests)])].filter(
+      (one) => DISTINCT.test(one) && !OURS.includes(one),
+    );
     this.#distinct = distinct.sort((one, other) => other.length - one.length);
     const slots = requests.flatMap(({ request }) => slotsOf(request));
     this.#passwords = new Set(
@@ -145,6 +148,27 @@ function namedSecretsIn(request: Sample): readonly string[] {
     ...short.map(({ name, digits }) => `${slotName(name)} ${digits}`),
     ...codes.map(({ name, value }) => `${name} ${value}`),
     ...secretsInPath(request.path).map(({ after, value }) => `${after} ${value}`),
+  ];
+}
+
+/**
+ * The secrets that no name reveals: those of the shell and of env files, and a random value that different routes all
+ * send in one header. An idempotency key or the id of a trace differs between routes.
+ */
+function unnamedSecretsIn(requests: Recording["requests"]): readonly string[] {
+  const samples = requests.map(({ request }) => request);
+  const { named, inherited } = keptSecrets();
+  const values = samples.flatMap(slotsOf).map(({ value }) => value);
+  const headers = new Map(samples.flatMap((one) => Object.entries(one.headers)));
+  const isConstant = (name: string, value: string): boolean => {
+    const senders = samples.filter((one) => name in one.headers);
+    return senders.every((one) => one.headers[name] === value) && new Set(senders.map(({ path }) => path)).size > 1;
+  };
+  return [
+    ...[...named, ...inherited].filter((secret) => values.some((value) => value.includes(secret))),
+    ...[...headers].flatMap(([name, value]) =>
+      /^[\w+/=-]+$/.test(value) && !isLikelyKey(name) && isConstant(name, value) ? secretsInVariable(name, value) : [],
+    ),
   ];
 }
 
