@@ -14,6 +14,13 @@ async function read(snapshot: string, more = "") {
   return file.journeys?.["a"];
 }
 
+test("an empty snapshot gives a warning, and one with a line does not", async () => {
+  const warningsOf = async (text: string) =>
+    (await readTarget(await temporaryFiles({ "target.yaml": TARGET, "a.routes.yaml": text }))).warnings;
+  expect(await warningsOf("\n")).toEqual([expect.stringContaining("a.routes.yaml is empty")]);
+  expect(await warningsOf("POST /a: once\n")).toBeUndefined();
+});
+
 test("the lines of questions can be pasted into both files, and the target file wins", async () => {
   const snapshot = "POST /a/{order}: Runs again\nPOST /b: once\njourneys.a.routes.POST /a/:id: once\n";
   expect(await read(snapshot, "journeys.a.routes.POST /b: allowed\njourneys.a.routes.PUT /v1.2/c: once")).toMatchObject(

@@ -78,6 +78,17 @@ export function withSnapshots(file: TargetFile, directory: string): { file: Targ
   return { file: { ...file, journeys: Object.fromEntries(journeys) }, mistakes };
 }
 
+/** Idemproof never writes a snapshot without text, so an empty one has lost its lines. */
+export function emptySnapshotWarnings({ journeys = {} }: TargetFile, directory: string): readonly string[] {
+  return Object.entries(journeys)
+    .map(([name, one]) => snapshotNameOf(name, one))
+    .filter((name) => snapshotTextAt(resolve(directory, name))?.trim() === "")
+    .map(
+      (name) =>
+        `${name} is empty, so this run cannot tell whether a route was safe before. Restore the file, or fill it with --update-routes`,
+    );
+}
+
 /** Returns undefined if the file does not exist. */
 export function snapshotTextAt(path: string): string | undefined {
   if (!existsSync(path)) return undefined;

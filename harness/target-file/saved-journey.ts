@@ -1,7 +1,7 @@
 /** Reads and validates a `.journey.yaml` file. Errors are reported in the same format as for a target file. */
 import { suggestion } from "../core/nearest-name.ts";
 import { namesIn } from "../core/placeholder.ts";
-import { type SavedStep, savedJourney } from "../model/target/journeys.ts";
+import { REQUESTS_MAX, type SavedStep, savedJourney } from "../model/target/journeys.ts";
 import { withEnvironment } from "./environment-values.ts";
 import type { Mistake } from "./mistake.ts";
 import { asMeant } from "./schema/as-meant.ts";
@@ -20,11 +20,17 @@ export async function readSavedJourney(path: string): Promise<readonly SavedStep
   const parsed = savedJourney.safeParse(value);
   const mistakes = [
     ...withEnvironment(value, process.env).mistakes,
-    ...(parsed.success ? unknownNames(parsed.data.steps) : schemaMistakes(parsed.error.issues, form, value)),
+    ...(parsed.success ? [...tooMany(parsed.data.steps), ...unknownNames(parsed.data.steps)] : schemaMistakes(parsed.error.issues, form, value)),
   ].map((mistake) => source.placed(mistake));
   const problems = [...source.problems, ...mistakes];
   if (!parsed.success || problems.length > 0) throw failureOf(path, problems, "journey");
   return parsed.data.steps;
+}
+
+/** The recorder has the same limit, but would reach it only after several minutes. */
+function tooMany({ length }: readonly SavedStep[]): readonly Mistake[] {
+  const problem = `found ${length} requests, expected at most ${REQUESTS_MAX}: split them into several journeys`;
+  return length > REQUESTS_MAX ? [{ path: ["steps"], problem }] : [];
 }
 
 function unknownNames(steps: readonly SavedStep[]): readonly Mistake[] {

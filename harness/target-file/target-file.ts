@@ -21,7 +21,7 @@ import { withForms } from "./forms.ts";
 import { journeyRules, withPlayers } from "./journeys.ts";
 import { lineOf, type Mistake } from "./mistake.ts";
 import { PARTS, type Part, partOf, partsIn } from "./parts.ts";
-import { withSnapshots } from "./route-snapshot.ts";
+import { emptySnapshotWarnings, withSnapshots } from "./route-snapshot.ts";
 import { rowsOf } from "./rows/read-rows.ts";
 import { slotsOfPart } from "./rows/slots.ts";
 import { foldedRules } from "./rules/owner-rule-rules.ts";
@@ -129,6 +129,7 @@ function check(
   const warnings = [
     ...unknownInBodies(value),
     ...lookAlikeWarnings(input),
+    ...emptySnapshotWarnings(parsed.data, directory),
     ...unusedKeyWarnings(value, partsIn(whole, value)),
   ];
   return {

@@ -2,6 +2,7 @@
 import { getHeapStatistics } from "node:v8";
 import { counted } from "../../core/counted.ts";
 import { escaped } from "../../core/escaped.ts";
+import { REQUESTS_MAX } from "../../model/target/journeys.ts";
 import { withoutIds } from "../../model/target/operation.ts";
 import { withoutEnvironment } from "../../model/target/secrets.ts";
 
@@ -9,8 +10,6 @@ const MIB = 1024 ** 2;
 /** The limit for one body. A race sends several copies at once, which multiplies the memory. */
 export const BODY_BYTES_MAX = 128 * MIB;
 export const ALL_BODIES_BYTES_MAX = 1024 * MIB;
-/** Each request needs three checkpoints, so recording this many takes several minutes. */
-export const REQUESTS_MAX = 10_000;
 /** Above this share of the heap limit, Node.js is about to run out of memory. */
 const HEAP_SHARE_MAX = 0.85;
 

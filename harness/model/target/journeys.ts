@@ -297,6 +297,9 @@ const savedStep = z.strictObject({
   take: z.record(z.string(), source).optional(),
 });
 
+/** Each request needs three checkpoints, so recording this many takes several minutes. */
+export const REQUESTS_MAX = 10_000;
+
 /** A `.journey.yaml` file: recorded requests whose ids and tokens come from earlier responses. */
 export const savedJourney = z.strictObject({ steps: z.array(savedStep).min(1) });
 export const SAVED_JOURNEY = /\.ya?ml$/i;
