@@ -20,7 +20,9 @@ export async function readSavedJourney(path: string): Promise<readonly SavedStep
   const parsed = savedJourney.safeParse(value);
   const mistakes = [
     ...withEnvironment(value, process.env).mistakes,
-    ...(parsed.success ? [...tooMany(parsed.data.steps), ...unknownNames(parsed.data.steps)] : schemaMistakes(parsed.error.issues, form, value)),
+    ...(parsed.success
+      ? [...tooMany(parsed.data.steps), ...unknownNames(parsed.data.steps)]
+      : schemaMistakes(parsed.error.issues, form, value)),
   ].map((mistake) => source.placed(mistake));
   const problems = [...source.problems, ...mistakes];
   if (!parsed.success || problems.length > 0) throw failureOf(path, problems, "journey");

@@ -7,10 +7,10 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { expect, onTestFinished, test } from "vitest";
 import { openExchange } from "../../http/burst/exchange.ts";
 import { sendOnce } from "../../http/burst/send-once.ts";
+import { REQUESTS_MAX } from "../../model/target/journeys.ts";
 import type { HttpRequest, Outcome } from "../../model/target/operation.ts";
 import { Recorder } from "./recorder.ts";
 import { ALL_BODIES_BYTES_MAX, BODY_BYTES_MAX, RecordingLimits } from "./recording-limits.ts";
-import { REQUESTS_MAX } from "../../model/target/journeys.ts";
 
 const EXPORT = Buffer.alloc(9_000_000, "a row\n");
 

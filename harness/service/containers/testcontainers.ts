@@ -133,6 +133,9 @@ export async function testcontainers(): Promise<Testcontainers> {
 
 function corrected(path: string): EngineSearch {
   try {
+    // The peer dependency allows any version, so that the user's own older one does not stop the install of Idemproof.
+    const { version } = createRequire(path)("../package.json") as { readonly version: string };
+    if (version.localeCompare(VERSION, "en", { numeric: true }) < 0) throw new Error(`${version} is too old`);
     return correctSearch(path);
   } catch (error) {
     const found = `found a version of ${NAME} that Idemproof does not know (${messageOf(error).split("\n")[0]})`;

@@ -179,7 +179,8 @@ export class Reaper implements AsyncDisposable {
     if (this.#isDone) return;
     await endLeftovers(this.#marker, this.#directories);
     for (const left of await Promise.all(this.#cleanups.map(cleanUp))) if (left !== null) reportLeft(left);
-    for (const path of [...this.#directories, listOf(this.#process.pid ?? 0)]) await rm(path, { recursive: true, force: true });
+    for (const path of [...this.#directories, listOf(this.#process.pid ?? 0)])
+      await rm(path, { recursive: true, force: true });
   }
 }
 
