@@ -28,7 +28,7 @@ test("a duplicate after every third error fails with its frequency, although its
 
 test("a write that comes after its trial has ended fails that trial", LIMIT, async () => {
   const { code, output } = await depot("late", BROKEN, "each-write-refused");
-  expect([code, output], output).toEqual([1, expect.stringMatching(/POST \/late with .* slips/)]);
+  expect([code, output], output).toEqual([1, expect.stringMatching(/POST \/late with .* slips, and a wait of \d+ s/)]);
 });
 
 test("a replay with another amount is a question, and a key in the body is a key", LIMIT, async () => {

@@ -38,7 +38,9 @@ serve(
   {
     // The first error comes from the experiment that learns how the service says no.
     "POST /rare": (call) => book(call, () => errors++ % 3 === 1 && bookAgain(call)),
-    "POST /late": (call) => book(call, () => setTimeout(() => void bookAgain(call), 1_500)),
+    // A trial would wait for a plain timer, but not for a deadline.
+    "POST /late": (call) =>
+      book(call, () => AbortSignal.timeout(1_500).addEventListener("abort", () => bookAgain(call))),
     // After the experiments and the first baseline runs, this route writes through a view. So trials never see the original statement.
     "POST /moving": (call) => book(call, undefined, moves++ < 14 ? BOOK : BOOK.replace("loads", "loads_later")),
     "POST /replays": (call) => book(call).then((result) => (BROKEN && !result.isNew ? { cents: 0 } : result)),

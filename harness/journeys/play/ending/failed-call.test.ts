@@ -4,13 +4,14 @@ import { type AfterFailedCall, type FailedCall, retryWaitMs } from "./failed-cal
 const place = "bank: POST /payouts";
 const LOST: FailedCall = { place, isReplyLost: true, callsLeft: 0, at: 0, steps: { atFault: 1, atResponse: 1 } };
 const CALL = { at: { place } };
-const UNSEEN: AfterFailedCall = { observed: [CALL], timers: undefined, comesBackMs: 0 };
+const UNSEEN: AfterFailedCall = { observed: [CALL], timers: undefined, comesBackMs: 0, isWrong: false };
 
 test("a service that shows no timers gets real time after a failed call, even if its client has retried", () => {
   expect(retryWaitMs(LOST, UNSEEN)).toBe(11_000);
   expect(retryWaitMs(LOST, { ...UNSEEN, observed: [CALL, CALL] })).toBe(11_000);
   expect(retryWaitMs(LOST, { ...UNSEEN, comesBackMs: 40_000 })).toBe(40_000);
   expect(retryWaitMs({ ...LOST, isReplyLost: false }, UNSEEN)).toBe(6_000);
+  expect(retryWaitMs({ ...LOST, isReplyLost: false }, { ...UNSEEN, isWrong: true })).toBe(11_000);
 });
 
 test("the wait ends when the service has retried, in its request or later", () => {

@@ -101,12 +101,13 @@ export async function failAt(play: Play, { member, fault, hasDuplicate }: StepOf
   return isReached;
 }
 
-function noteFailedCall({ target, setting }: Play, { id, at }: HandlerFault, failure: Moment): void {
+function noteFailedCall({ target, setting }: Play, { id, form, at }: HandlerFault, failure: Moment): void {
   const usual = setting.baselines.trials[0]?.end.changes.filter(({ place }) => place === at.place) ?? [];
   target.scheduled.failedCall = {
     place: at.place,
     isReplyLost: id === "reply-lost",
-    callsLeft: Math.max(0, usual.length - (at.statement?.nth ?? 1)),
+    // The gate sees the end of a throttled call after its fault.
+    callsLeft: Math.max(0, usual.length - (at.statement?.nth ?? 1)) + Number(form === "throttle"),
     at: failure.at,
     steps: { atFault: failure.steps, atResponse: target.gate.observed.length },
   };
