@@ -1,9 +1,11 @@
 import { execFileSync } from "node:child_process";
 import { afterEach, expect, test } from "vitest";
+import { temporaryFiles } from "../dev/testing/temporary-files.ts";
 import { forgetSecrets } from "../model/target/secrets.ts";
 import { withEnvironment } from "../target-file/environment-values.ts";
 import { GivenSecrets } from "./given-secrets.ts";
 import type { InitOptions } from "./options.ts";
+import { projectAt } from "./project/project.ts";
 
 const before = new Set(Object.keys(process.env));
 afterEach(() => {
@@ -22,7 +24,7 @@ test.each<InitOptions>([
   { env: ["STRIPE_WEBHOOK_SECRET=whsec_madeup", "BANK_URL=https://shop:madeup-one@${dependency.bank.host}"] },
   { dependency: ["bank=http://shop:madeup-one@localhost:4000"] },
 ])("variables take the secrets of %j", async (options) => {
-  const secrets = new GivenSecrets();
+  const secrets = new GivenSecrets(await temporaryFiles({}));
   const safe = await secrets.outOfOptions(options);
   expect(JSON.stringify([safe, secrets.notes()])).not.toContain("madeup");
   expect(withEnvironment(safe, process.env).value).toEqual(options);
@@ -37,21 +39,26 @@ test.each([
   "echo curl -H 'authorization: Bearer madeup-one' -u shop:madeup-two",
   "echo mysql -pmadeup-one madeupZq7Lw2Xv9Kp4",
 ])("the command %j reads its secrets from variables, and does the same", async (start) => {
-  const safe = await new GivenSecrets().outOfOptions({ start });
+  const safe = await new GivenSecrets(await temporaryFiles({})).outOfOptions({ start });
   const output = (command = "") => execFileSync("sh", ["-c", command], { encoding: "utf8", env: process.env });
   expect(JSON.stringify(safe)).not.toContain("madeup");
   expect(output(safe.start)).toBe(output(start));
   expect(safe.env).toContainEqual(expect.stringMatching(/^(\w+)=\$\{env:\1\}$/));
 });
 
-test("a secret that the shell has expanded goes back to its variable", async () => {
-  process.env["BANK_TOKEN"] = "madeup-one";
-  const safe = await new GivenSecrets().outOfOptions({ body: '{"note":"madeup-one"}' });
-  expect(safe.body).toBe('{"note":"${env:BANK_TOKEN}"}');
+test("a secret that the shell has expanded goes back to its variable, but a route that equals a password stays", async () => {
+  Object.assign(process.env, { BANK_TOKEN: "madeup-1", BANK_PASSWORD: "quokkas" });
+  const safe = await new GivenSecrets(await temporaryFiles({})).outOfOptions({
+    request: ["POST /quokkas"],
+    body: '{"note":"madeup-1"}',
+  });
+  expect(safe).toEqual({ request: ["POST /quokkas"], body: '{"note":"${env:BANK_TOKEN}"}' });
 });
 
 test("a URL is one variable if its password is a word that reports must show", async () => {
-  const { database } = await new GivenSecrets().outOfOptions({ database: "postgres://shop:shop@localhost/shop" });
+  const { database } = await new GivenSecrets(await temporaryFiles({})).outOfOptions({
+    database: "postgres://shop:shop@localhost/shop",
+  });
   expect(database).toBe("${env:IDEMPROOF_AUTH_DATABASE}");
 });
 
@@ -65,5 +72,16 @@ test("options without secrets stay as they are", async () => {
     env: ["CURRENCY=usd", "JWT_SECRET=test", "DB=mysql://${mysql.user}:${mysql.password}@${mysql.host}/shop"],
     database: "postgres://postgres:postgres@localhost/shop",
   };
-  expect(await new GivenSecrets().outOfOptions(options)).toEqual(options);
+  expect(await new GivenSecrets(await temporaryFiles({})).outOfOptions(options)).toEqual(options);
+});
+
+test("a command that init copies from a Procfile reads its secret from a variable", async () => {
+  const worker = "node worker.js --queue redis://:madeup-one@cache";
+  const project = projectAt(await temporaryFiles({ Procfile: `worker: ${worker}` }));
+  const steps = { command: "node server.js", beside: { worker } };
+  const found = { project, steps, variables: [], usesStripe: false, hidden: [], workers: [], notes: [] };
+  expect(new GivenSecrets(await temporaryFiles({})).outOfService(found)).toMatchObject({
+    steps: { ...steps, beside: { worker: 'node worker.js --queue redis://:"$IDEMPROOF_AUTH_QUEUE"@cache' } },
+    variables: [{ name: "IDEMPROOF_AUTH_QUEUE", value: "${env:IDEMPROOF_AUTH_QUEUE}" }],
+  });
 });

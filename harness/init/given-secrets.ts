@@ -3,6 +3,7 @@
  * sets each variable, so the rest of `init` reads a secret in the same way as a later run.
  */
 import { bodyText, headerOf } from "../api/target/direct-target.ts";
+import { isMap } from "../core/json.ts";
 import { variableFor, withCredentialsMoved } from "../http/curl/credentials.ts";
 import type { Sample } from "../http/samples/sample.ts";
 import { keepSecret, keptSecrets, passwordIn, SECRET_CHARACTERS_MIN } from "../model/target/secrets.ts";
@@ -10,20 +11,24 @@ import { projectText } from "../service/machine/files.ts";
 import { isUsualPassword, keepShellSecrets, secretFinder } from "../target-file/env-secrets.ts";
 import { isExpanded, namedWordsIn, variableAt } from "./command-words.ts";
 import type { InitOptions } from "./options.ts";
+import { processesOf } from "./project/processes.ts";
+import type { Service } from "./start/service.ts";
 
 const NO_REQUEST: Sample = { method: "POST", path: "/", headers: {}, body: "" };
 /** A shorter secret is not sought in other values, where its letters may occur by chance. */
 const REPEATED_CHARACTERS_MIN = 6;
 
 export class GivenSecrets {
-  readonly #secretsIn = secretFinder(process.cwd());
+  readonly #secretsIn: ReturnType<typeof secretFinder>;
   /** The value of each variable, and the place from which it came. */
   readonly #moved = new Map<string, { readonly value: string; readonly place: string }>();
   /** The variables that a command reads. */
   readonly #ofCommands = new Set<string>();
 
-  constructor() {
-    keepShellSecrets(process.cwd());
+  /** `directory` has the project, whose own words are no secrets. */
+  constructor(directory = process.cwd()) {
+    this.#secretsIn = secretFinder(directory);
+    keepShellSecrets(directory);
   }
 
   /** One note for each variable, or only for each that the target file `text` uses. */
@@ -46,6 +51,24 @@ export class GivenSecrets {
     const more = options.url ? [] : [...this.#ofCommands].map((name) => `${name}=\${env:${name}}`);
     const env = [...new Set([...(changed.env ?? []), ...more])];
     return { ...options, ...changed, ...(env.length > 0 && { env }) };
+  }
+
+  /** `init` copies the commands of a Procfile or a compose file, which may hold a password. */
+  outOfService(service: Service): Service {
+    const { web, migrate, workers } = processesOf(service.project.files);
+    const lines = [web, migrate, ...Object.values(workers)].flatMap((line) => line ?? []);
+    const own = new Set(lines.flatMap((line) => this.#secretsOfCommand(line)).map(({ secret }) => secret));
+    const before = new Set(this.#ofCommands);
+    const changed = (step: unknown): unknown => {
+      if (isMap(step)) return Object.fromEntries(Object.entries(step).map(([name, one]) => [name, changed(one)]));
+      const isCopied = typeof step === "string" && [...own].some((secret) => step.includes(secret));
+      return isCopied ? this.#inCommand(step, "command", "a command of the project") : step;
+    };
+    const commands = Object.entries(service.steps).filter(([key]) => /^(command|migrate|prepare|beside)$/.test(key));
+    const steps = { ...service.steps, ...Object.fromEntries(commands.map(([key, step]) => [key, changed(step)])) };
+    const added = [...this.#ofCommands].filter((name) => !before.has(name));
+    const variables = [...service.variables, ...added.map((name) => ({ name, value: `\${env:${name}}` }))];
+    return { ...service, steps, variables };
   }
 
   /** `keyHeader` is the header of the idempotency key, which is no credential. */
@@ -121,16 +144,20 @@ export class GivenSecrets {
     return (all.length === 0 && found.length > 0 ? [value] : all).filter((one) => !one.includes("${"));
   }
 
-  #inCommand(command: string, flag: string): string {
-    const named = namedWordsIn(command).flatMap(([name, value]) =>
+  #secretsOfCommand(command: string): readonly { readonly name: string; readonly secret: string }[] {
+    return namedWordsIn(command).flatMap(([name, value]) =>
       this.#secretsOf(name, value).map((secret) => ({ name, secret })),
     );
+  }
+
+  #inCommand(command: string, flag: string, source = `--${flag}`): string {
+    const named = this.#secretsOfCommand(command);
     const bearers = command.match(/(?<=\b(Bearer|Basic) )[\w.~+/=-]{8,}/g) ?? [];
     return this.#eachSecret(command, [...named.map(({ secret }) => secret), ...bearers], (secret, at) => {
       if (isExpanded(command, at, secret)) return secret;
       const { name = "path" } = named.find((one) => one.secret === secret) ?? {};
       const isNamed = name !== "path" && name !== "argument";
-      const place = `the secret ${isNamed ? `of ${name} ` : ""}in --${flag}`;
+      const place = `the secret ${isNamed ? `of ${name} ` : ""}in ${source}`;
       const variable = this.#variable(secret, isNamed ? name : flag, place);
       this.#ofCommands.add(variable);
       return variableAt(command, at, secret, variable);

@@ -123,7 +123,8 @@ async function initWith(
   // Given only a request, and neither a terminal nor --yes, `init` starts nothing and writes an untested file.
   const mayStart = !given.namesRequest || given.traffic !== null || dialog.mayAllow;
   const maySearch = mayStart && (!given.namesService || (await isVacant(given, options)));
-  const service = await serviceOf(options, given.partial, output.path, maySearch, givenWrites(given));
+  const found = await serviceOf(options, given.partial, output.path, maySearch, givenWrites(given));
+  const service = found && secrets.outOfService(found);
   const chosen = service !== null && isPlainInit(given, options) ? await offerJourney(dialog) : null;
   if (chosen !== null) return initWith(chosen.words, { ...options, ...chosen.options }, context);
   const invocation = { options, output, dialog, handOver };

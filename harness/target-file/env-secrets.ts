@@ -32,7 +32,8 @@ const NAMED_FILE =
 /** Registers the secrets that the commands of a target can see. */
 export function keepTargetSecrets({ name, operations, start }: TargetFile, directory: string): void {
   const own = resolve(directory, start?.directory ?? ".");
-  keepSecretsAround(own, start ? pathsOf(own, start, directory, start.compose?.envFile) : [], [name, operations]);
+  if (start === undefined) keepShellSecrets(own, [name, operations]);
+  else keepSecretsAround(own, pathsOf(own, start, directory, start.compose?.envFile), [name, operations]);
 }
 
 /** Registers the secrets that a program in `directory` can see. The words of its `settings` stay readable. */
@@ -40,9 +41,10 @@ export function keepProgramSecrets(directory: string, settings: unknown): void {
   keepSecretsAround(directory, pathsOf(directory, settings), settings);
 }
 
-/** Like `keepProgramSecrets`, without env files. */
-export function keepShellSecrets(directory: string): void {
-  keepSecretsAround(directory, [], null);
+/** For a service whose code is not known. Plain words stay readable, because any of them may be a route or a table. */
+export function keepShellSecrets(directory: string, settings: unknown = null): void {
+  const secrets = shellVariables().flatMap(secretFinder(directory, settings));
+  keepInherited(secrets.filter((one) => !WORDS.test(one)));
 }
 
 function keepSecretsAround(directory: string, envFiles: readonly string[], settings: unknown): void {

@@ -4,11 +4,12 @@ import { bodyTextOf } from "../../../http/actions/request/exact-request.ts";
 import type { StateChange } from "../../../model/run/state-changes.ts";
 import { isRecordTable } from "../../../model/run/usual-names.ts";
 import type { HttpRequest } from "../../../model/target/operation.ts";
-import { keepSecretsOf } from "../../../service/recorded-secrets.ts";
+import { keepChangedSecrets, keepSecretsOf } from "../../../service/recorded-secrets.ts";
 import { sequenceTrial } from "../../plans/route-plans.ts";
 import { POLL_MS_MAX } from "../../play/background/polls.ts";
 import type { PlaySetting } from "../../play/play.ts";
 import { RouteSetting } from "../../play/route-setting.ts";
+import { textOf } from "../../play/service/renaming.ts";
 import { QUIET_MS } from "../../play/service/waits.ts";
 import type { Checkpoint } from "../../play/state/checkpoint.ts";
 import type { JourneyRequest } from "../journey-requests.ts";
@@ -82,6 +83,7 @@ export async function sendCopy(
 ): Promise<Probed> {
   const request = copy === recorded.request ? copy : (recorded.sign?.(copy) ?? copy);
   keepSecretsOf({ url: request.path, headers: request.headers, body: bodyTextOf(request) });
+  keepChangedSecrets(textOf(recorded.request), textOf(request));
   const name = `${recorded.name}, changed`;
   const { plays, target } = new RouteSetting(setting, { ...recorded, name, request }, from);
   const play = await plays.send(sequenceTrial("clean", [name]), (one) => one.send([name], 0));

@@ -3,8 +3,9 @@
 import { bodyTextOf, changed, headersOf, withReplaced } from "../../../../http/actions/request/exact-request.ts";
 import { NEW_KEY } from "../../../../model/run/key-use.ts";
 import type { HttpRequest } from "../../../../model/target/operation.ts";
-import { keepSecretsOf } from "../../../../service/recorded-secrets.ts";
+import { keepChangedSecrets, keepSecretsOf } from "../../../../service/recorded-secrets.ts";
 import type { FixedRequest } from "../../../play/route-requests.ts";
+import { textOf } from "../../../play/service/renaming.ts";
 import { isCredentialOf } from "../../../record/credential-headers.ts";
 import { isSealed } from "../../../record/identity/signers.ts";
 import type { JourneyRequest } from "../../../record/journey-requests.ts";
@@ -82,14 +83,12 @@ export function withKey(one: JourneyRequest, words: string, key: string): FixedR
   return { ...copyOf(one, words, inPlace === request ? withReplaced(request, old, key) : inPlace), key };
 }
 
-export function copyOf(
-  { name, route, response, tookMs, dependencies, onceBy, key, idFields = [], sign, callerHeaders }: JourneyRequest,
-  words: string,
-  unsigned: HttpRequest,
-): FixedRequest {
+export function copyOf(original: JourneyRequest, words: string, unsigned: HttpRequest): FixedRequest {
+  const { name, route, response, tookMs, dependencies, onceBy, key, idFields = [], sign, callerHeaders } = original;
   const request = sign?.(unsigned) ?? unsigned;
   // Register the copy's secrets for redaction, because a modified secret reveals all but one character of the real one.
   keepSecretsOf({ url: request.path, headers: request.headers, body: bodyTextOf(request) });
+  keepChangedSecrets(textOf(original.request), textOf(request));
   return {
     name: `${name} ${words}`,
     route,
