@@ -2,6 +2,7 @@
 
 import type { Controls } from "../model/run/controls.ts";
 import type { LinkName } from "../model/run/fault.ts";
+import type { AppliedRights } from "../model/run/row-policies.ts";
 import type { LinkState } from "../model/run/scenario.ts";
 import type { TargetFile } from "../model/target/target.ts";
 import type { Backend } from "./backend.ts";
@@ -57,6 +58,8 @@ export interface RunningTarget {
   readonly databases: Readonly<Record<string, string>>;
   /** The names of the databases whose servers belong to this run and end with it. */
   readonly ownServers?: readonly string[];
+  /** The row security of the service's database user. Set only for a run of operations. */
+  readonly rights?: AppliedRights;
   /** Where the database server comes from, as chosen with `--database`. */
   readonly databaseBackend?: Backend | undefined;
   /** Tracks the files in the service's containers. Set only for a compose stack. */

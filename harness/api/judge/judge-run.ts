@@ -9,6 +9,7 @@ import { watchedBy } from "../../journeys/judge/route-notes.ts";
 import { routePlanter } from "../../journeys/judge/route-planter.ts";
 import { questionReasons } from "../../journeys/judge/route-questions.ts";
 import { selectionReasons, selectsNoRoute } from "../../journeys/judge/selection-reasons.ts";
+import { policyReasons } from "../../model/judging/bypassed-policies.ts";
 import { inconclusiveReasons, unrunCheckReason, weight } from "../../model/judging/check.ts";
 import { guessedKeyReasons } from "../../model/judging/guessed-keys.ts";
 import { incompleteReasons } from "../../model/judging/incomplete-run.ts";
@@ -65,6 +66,7 @@ export function runReasons(history: RunHistory, scenarios: readonly ScenarioVerd
     ...operationReasons(history, scenarios),
     ...questionReasons(history),
     ...guessedKeyReasons(history),
+    ...policyReasons(history),
   ];
 }
 

@@ -6,6 +6,7 @@ import { lostRows, rowOf } from "../../journeys/advice/route-table.ts";
 import { unrunQuestions } from "../../journeys/advice/unrun-questions.ts";
 import { newRouteQuestions } from "../../journeys/judge/new-routes.ts";
 import { promiseQuestions, roleQuestions } from "../../journeys/judge/route-questions.ts";
+import { policyQuestions } from "../../model/judging/bypassed-policies.ts";
 import { guessedKeyQuestions } from "../../model/judging/guessed-keys.ts";
 import { type Judgement, overall } from "../../model/judging/judgement.ts";
 import { newQuestions } from "../../model/run/base-comparison.ts";
@@ -47,6 +48,7 @@ export function allQuestions(judgement: Judgement): readonly Warning[] {
     ...roleQuestions(history),
     ...operationQuestions(judgement),
     ...guessedKeyQuestions(history),
+    ...policyQuestions(history),
     ...promiseQuestions(routeGroupsIn(history.scenarios)),
     ...(judgement.unproved ?? []),
     ...unrunQuestions(history),

@@ -20,7 +20,7 @@ function decisivePartOf(file: TargetFile): unknown {
       name,
       without(one, ["snapshot", "fixedIds", "saved", "routes", "logs", "states"]),
     ]),
-    tables: { on: tables?.on, isWatched: tables?.watch !== false, ignore: rulesOf(file).ignore },
+    tables: { on: tables?.on, role: tables?.role, isWatched: tables?.watch !== false, ignore: rulesOf(file).ignore },
   };
   // The JSON round trip drops undefined values, so that they equal missing keys.
   return JSON.parse(JSON.stringify(part));

@@ -26,6 +26,7 @@ import type { Remedy } from "./repeat.ts";
 import type { ReplaySettings } from "./replay-settings.ts";
 import type { RouteDeal } from "./route-deal.ts";
 import type { RouteList } from "./route-list.ts";
+import type { BypassedPolicies } from "./row-policies.ts";
 import type { ScriptTry } from "./script-plan.ts";
 import type { Batch } from "./sequence.ts";
 import type { ServiceCrash } from "./service-crash.ts";
@@ -78,6 +79,8 @@ export interface RunFacts {
   readonly rules?: readonly string[];
   /** Absent if the target file has no dependencies. */
   readonly dependencies?: Readonly<Record<string, DependencyFacts>>;
+  /** For operations: the row policies that the fault-free requests bypassed. Each route of a journey has its own. */
+  readonly bypassedPolicies?: BypassedPolicies;
   /** Notes from the fault-free requests before the first scenario. Absent if there are none. */
   readonly notes?: readonly string[];
   /** The service receives messages, such as webhooks. Absent if its operations are client requests. */

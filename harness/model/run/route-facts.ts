@@ -12,6 +12,7 @@ import type { BrokenRule } from "./owner-rules.ts";
 import type { PairResult } from "./rivals.ts";
 import type { RoleEvidence } from "./role-evidence.ts";
 import type { RouteIdentity } from "./route-identity.ts";
+import type { BypassedPolicies } from "./row-policies.ts";
 import type { CellGap, SituationId } from "./scorecard.ts";
 import type { StateChange, Varying } from "./state-changes.ts";
 import type { TrialIdentity } from "./trial-identity.ts";
@@ -140,6 +141,7 @@ export interface RouteFacts {
   readonly source?: Source;
   /** The test had to be recorded again with the ids that the database gives by default. `init` saves that. */
   readonly needsFixedIds?: true;
+  readonly bypassedPolicies?: BypassedPolicies;
   /** Why the route was not tested, or not completely. */
   readonly notTested?: string;
   /** The route lacks some trials only because the run ended first. */

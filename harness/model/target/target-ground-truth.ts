@@ -67,6 +67,13 @@ export function groundTruthOn(on: z.ZodType<string | string[], string | string[]
           .array(text(/^.+\..+=.+$/, "a column and its value, such as payments.status=aborted"))
           .optional()
           .describe("For journeys: values that mark a row as a failed attempt, such as `payments.status=aborted`"),
+        role: z
+          .string()
+          .min(1)
+          .optional()
+          .describe(
+            "The service's PostgreSQL role in production, for row security: a role that your migrations create, `owner`, `non-owner`, or `superuser`. Default: the role that your env files or migrations show. Otherwise the run asks",
+          ),
         undecided: z
           .enum(["warn", "inconclusive"])
           .optional()

@@ -21,6 +21,7 @@ import { needsStatements } from "./calibration/learn-statements.ts";
 import { environmentNames, startsOnItsOwn } from "./environment-names.ts";
 import { LINKED_STAGE } from "./faulty-queue.ts";
 import { HeadStart, type StartTurn } from "./head-start.ts";
+import { limitedEnvironment, type OpenEnvironment } from "./limited-environment.ts";
 import type { RunSize } from "./plan-context.ts";
 
 export interface EnvironmentsOptions {
@@ -43,7 +44,7 @@ export interface EnvironmentsOptions {
   >;
 }
 
-type Opened = readonly [StageName, Environment];
+type Opened = readonly [StageName, OpenEnvironment];
 
 export interface Environments extends AsyncDisposable {
   readonly first: Opened;
@@ -101,7 +102,10 @@ export async function openEnvironments(
       // The fault-free (`calm`) environment gets the store proxy only if needed, because the proxy slows it down.
       usesStoreProxy: stage === "calm" ? needsProxy : usesStoreProxy,
     });
-    const opened = orFail(environment).then((one): Opened => [stage, one]);
+    const limited = environment.then((one) =>
+      target.file.journeys || isPlain ? one : limitedEnvironment(one, target, signal),
+    );
+    const opened = orFail(limited).then((one): Opened => [stage, one]);
     // The error is reported through `others` or `first`.
     opened.catch(() => undefined);
     opening.push(opened);

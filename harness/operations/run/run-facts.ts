@@ -36,7 +36,7 @@ export function runFactsOf(stage: Stage, options: FactsOptions): RunFacts {
   const { runId, target, running, secrets, sessions, groundTruth } = stage;
   const { file, contract } = target;
   const { found } = options;
-  const notes = [...sessions.notes, ...(found?.notes ?? [])];
+  const notes = [...sessions.notes, ...(running.rights?.notes ?? []), ...(found?.notes ?? [])];
   return {
     runId,
     seed: options.seed,
@@ -88,6 +88,7 @@ export function runFactsOf(stage: Stage, options: FactsOptions): RunFacts {
     },
     ...(stage.state.rules && { rules: Object.keys(file.rules ?? {}) }),
     ...(running.dependencies?.plans.lesson && { dependencies: running.dependencies.facts }),
+    ...running.rights?.facts,
     ...(notes.length > 0 && { notes: notes.map((note) => redacted(note, secrets)) }),
     ...(target.isRelated
       ? { isRelated: true as const, groupKinds: [...new Set(groupOutlinesOf(file).map(({ kind }) => kind))] }

@@ -27,6 +27,8 @@ export interface Part {
 
 /** What a client sends before it waits for a response. */
 export interface Command extends Part {
+  /** The statements that run with the rights of the user who logged in. Absent if the store has no row security. */
+  readonly ofLogin?: { readonly user: string; readonly statements: readonly Statement[] };
   /** Sends the command unchanged. `onResult` gets the result when the store has responded. */
   pass(onResult?: (result: StepResult) => void): void;
   /**

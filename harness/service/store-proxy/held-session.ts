@@ -108,6 +108,8 @@ export interface SessionEvents {
   readonly tap: () => StatementTap | undefined;
   /** `store` is the store's name in the target file. */
   readonly onLogin?: (store: string, database: string) => void;
+  /** Called for each statement that runs with the rights of the user who logged in. */
+  readonly onUse?: (store: string, user: string, statement: Statement) => void;
   /** Called when the session subscribes to messages from its store, which may then arrive at any time. */
   readonly onListen?: () => void;
   readonly onHeld: (step: Step) => void;

@@ -157,6 +157,8 @@ export class ProxiedSession implements HeldSession {
   #clientSent(bytes: Buffer): void {
     const sent: Command[] = [];
     for (const command of this.#dialect.clientSent(bytes)) {
+      const { user = "", statements = [] } = command.ofLogin ?? {};
+      for (const statement of statements) this.#events.onUse?.(this.database, user, statement);
       sent.push(command);
       this.#waiting.push(command);
       this.#advance();

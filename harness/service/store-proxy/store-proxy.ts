@@ -9,6 +9,7 @@ import { type HeldSession, mentions, type SessionEvents, type StatementTap, type
 import { ProxiedSession, type ProxiedStore } from "./proxied-session.ts";
 import { StartStatements } from "./start-statements.ts";
 import type { Statement } from "./statement.ts";
+import { UsedNames } from "./used-names.ts";
 
 export class StoreProxy implements AsyncDisposable {
   /** The observer of all statements. It is set only while a trace is being recorded. */
@@ -19,6 +20,7 @@ export class StoreProxy implements AsyncDisposable {
   joinsReplies = false;
   /** The databases that the service has logged in to, by the name of their store. */
   readonly logins = new Map<string, Set<string>>();
+  readonly usedNames = new UsedNames();
   readonly ofStart = new StartStatements();
   readonly #listeners: Server[] = [];
   readonly #stores = new Set<string>();
@@ -54,6 +56,7 @@ export class StoreProxy implements AsyncDisposable {
         joinsReplies: () => this.joinsReplies,
         tap: () => this.tap,
         onLogin: (store, database) => this.logins.set(store, new Set(this.logins.get(store)).add(database)),
+        onUse: (store, user, statement) => this.usedNames.note(store, user, statement),
         onListen: () => {
           this.#hasListened = true;
         },

@@ -25,11 +25,8 @@ export interface Store extends StartedStore {
    * fix that. `logsWrites` allows a log of writes to large tables, stored outside that database.
    */
   restorable?(url: string, signal: AbortSignal, logsWrites?: boolean): Promise<OpenedDatabase | string>;
-  /**
-   * Returns null if no table forces row security, or if it already applies to the URL's user. Returns a message if the
-   * user bypasses it and the run may not change users.
-   */
-  rowSecurity?(url: string, mayChangeUsers: boolean, signal: AbortSignal): Promise<RowSecurity | string | null>;
+  /** Returns null if the URL's user bypasses no row policy. */
+  rowPolicies?(url: string, signal: AbortSignal): Promise<RowPolicies | null>;
   /** Runs the target file's SQL queries. Absent for a store without SQL. */
   readonly sql?: SqlAccess;
   /** Whether commits survive a machine crash. Benchmarks refuse a server without durable commits. */
@@ -53,10 +50,36 @@ export interface Store extends StartedStore {
   sizeOf?(url: string, place: string): Promise<StoreBytes & { readonly records: number }>;
 }
 
+/** The row policies that a database user bypasses. */
+export interface RowPolicies {
+  readonly user: string;
+  readonly tables: readonly ProtectedTable[];
+  /** The other roles of the server, without superusers. */
+  readonly roles: readonly DatabaseRole[];
+  /** Lets the user stand in for a value of `tables.role`. Without a role, only the forced policies apply. */
+  applyAs(role: string | undefined): Promise<RowSecurity>;
+}
+
+export interface ProtectedTable {
+  readonly name: string;
+  /** Its policies apply to its owner too. */
+  readonly isForced: boolean;
+  /** One of its policies is for all roles, or for a role that could be the service's. */
+  readonly mayRestrictService: boolean;
+  /** The tables, views, and functions through which a statement uses it, in lower case and without schemas. */
+  readonly reachedBy: readonly string[];
+}
+
+export interface DatabaseRole {
+  readonly name: string;
+  readonly mayLogIn: boolean;
+  readonly mayWrite: boolean;
+  readonly isConnected: boolean;
+  readonly bypassesPolicies: boolean;
+}
+
 /** Removes the privileges that bypass row security from the service's user. Disposal restores them. */
 export interface RowSecurity extends AsyncDisposable {
-  /** The tables that force row security. */
-  readonly tables: readonly string[];
   /** The URL for another user, who keeps all privileges. */
   readonly url: string;
   /** Switches enforcement on or off, also for sessions that are already open. */

@@ -10,8 +10,8 @@ import {
 } from "../../../service/stores/further-databases.ts";
 import { storeAt } from "../../../service/stores/list.ts";
 import { namedStore } from "../../../service/stores/named-store.ts";
+import type { UserRights } from "../../../service/stores/user-rights.ts";
 import { foreignStores, NO_SUPPORT } from "./foreign-stores.ts";
-import type { UserRights } from "./user-rights.ts";
 
 export interface OpenedStores {
   /** The caller must dispose of each store. */

@@ -1,10 +1,10 @@
 /** Kills and restarts the replicas and workers of the service. */
 import { settleAll } from "../../../core/settle-all.ts";
+import type { UserRights } from "../../../service/stores/user-rights.ts";
 import { until } from "../../../service/until.ts";
 import type { Checkpoint } from "../state/checkpoint.ts";
 import type { SignIns } from "./sign-ins.ts";
 import { StartWrites } from "./start-writes.ts";
-import type { UserRights } from "./user-rights.ts";
 import { QUIET_MS, type Waits, type Watched } from "./waits.ts";
 
 /** How long a restarted worker may take to ask its queue for a job. */

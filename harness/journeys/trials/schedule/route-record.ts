@@ -95,6 +95,7 @@ export function recordOf(
         dueAfter: `${route.request.dueAfter.words} after ${[route.request.dueAfter.request, ...route.request.dueAfter.steps].join(", then ")}`,
       }),
       ...(key && { key }),
+      ...journey.target.rights.facts,
       ...(journey.needsFixedIds && { needsFixedIds: true }),
       ...(run.name === first &&
         target.routesInCode &&
@@ -113,7 +114,7 @@ export function recordOf(
       ...journey.omitted,
       ...(journey.gaps?.notesOn(group.facts.route) ?? []),
       ...journey.target.stores.uncompared,
-      ...journey.target.rights.bypassed,
+      ...journey.target.rights.notes,
     ],
     obstacles: [...obstacles].map((one) => redacted(one, secrets)),
   };

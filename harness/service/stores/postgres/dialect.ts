@@ -19,6 +19,7 @@ import { Isolation } from "./isolation.ts";
 import { BodyReader, type Message, MessageReader, message } from "./messages.ts";
 import { PassedResponses } from "./passed-responses.ts";
 import { type Expectation, PostgresResponse } from "./response.ts";
+import { SessionRole } from "./session-role.ts";
 import { DATA_STATEMENTS } from "./statements.ts";
 
 const CANCEL_REQUEST = 80_877_102;
@@ -51,6 +52,7 @@ export class PostgresDialect implements Dialect {
   readonly #fromStore = new MessageReader(true);
   readonly #passed = new PassedResponses();
   readonly #isolation = new Isolation();
+  readonly #role = new SessionRole();
   readonly #groups = new GroupReader();
   /**
    * The transaction state from ReadyForQuery: I (idle), T (in a transaction), or E (in a failed transaction). Null
@@ -110,6 +112,7 @@ export class PostgresDialect implements Dialect {
     const code = new BodyReader(one).int32();
     this.usesSnapshots = SNAPSHOT_LEVELS.test(one.bytes.toString("latin1"));
     this.#isolation.login(one.bytes.toString("latin1"));
+    this.#role.login(one.bytes.toString());
     this.#wire.loggedIn(/\0database\0([^\0]+)/.exec(one.bytes.toString())?.[1]);
     if (code !== CANCEL_REQUEST) this.#fromClient.beginTyped();
     this.#wire.toStore(one.bytes);
@@ -141,6 +144,7 @@ export class PostgresDialect implements Dialect {
     const command: Command = {
       statement,
       identity,
+      ofLogin: { user: this.#role.user, statements: this.#role.ofUser(group.statements, group.parameters) },
       faults: sqlFaults(statement, this.#isolation.levelOf(statement, group.parameters)),
       whole: () => wholeOf(group.statements.map((one) => one.statement)),
       split: () => {

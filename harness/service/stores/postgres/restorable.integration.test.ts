@@ -2,10 +2,8 @@ import { afterAll, beforeAll, expect, test } from "vitest";
 import { DAY, opened, testRestoring } from "../../../dev/testing/restorable-contract.ts";
 import type { RestorableStore } from "../../../model/run/store-state.ts";
 import { Reaper } from "../../process/reaper.ts";
-import type { RowSecurity } from "../store.ts";
 import { startPostgres } from "./postgres.ts";
 import { openRestorable } from "./restorable.ts";
-import { openRowSecurity } from "./row-security.ts";
 import { PostgresSession } from "./session.ts";
 
 const SCHEMA = String.raw`
@@ -78,28 +76,6 @@ test("a user who may not switch off triggers is told the grant", async () => {
   await service.query("create user plain password 'plain'");
   const plain = Object.assign(new URL(url), { username: "plain", password: "plain" });
   expect(await openRestorable(plain.href, signal)).toContain("grant set on parameter");
-});
-
-test("forced row security applies to an open session of the superuser, and the run still restores all rows", async () => {
-  expect(await openRowSecurity(url, true, signal)).toBeNull();
-  await service.query(`create table notes as select 'ann' as tenant union select 'bob'; create role support;
-    alter table notes enable row level security, force row level security; grant select on notes to support;
-    create policy own on notes using (tenant = 'ann'); create policy whole on notes to support using (true)`);
-  const count = async () => (await service.query({ name: "notes", text: "select from notes" })).rowCount;
-  expect(await openRowSecurity(url, false, signal)).toContain("notes does not apply to a superuser");
-  {
-    await using security = (await openRowSecurity(url, true, signal)) as RowSecurity;
-    expect(await count()).toBe(2);
-    await security.enforce(true);
-    expect(await count()).toBe(1);
-    await using all = opened(await openRestorable(security.url, signal));
-    const first = await all.read();
-    await service.query("delete from notes; set role support");
-    await all.write(first);
-    expect(await count()).toBe(2);
-    await service.query("reset role");
-  }
-  expect(await count()).toBe(2);
 });
 
 test("only a sequence that issues wide primary keys may be moved", async () => {

@@ -21,7 +21,7 @@ export const postgres: Store = {
   statements: async (...args) => (await import("./session-statements.ts")).sessionStatements(...args),
   changeLog: async (...args) => (await import("./change-log.ts")).openChangeLog(...args),
   restorable: async (url, signal) => (await import("./restorable.ts")).openRestorable(url, signal),
-  rowSecurity: async (...args) => (await import("./row-security.ts")).openRowSecurity(...args),
+  rowPolicies: async (...args) => (await import("./row-policies.ts")).readRowPolicies(...args),
   sql: {
     syntax,
     query: async (...args) => (await import("./query.ts")).readSql(...args),
