@@ -1,5 +1,6 @@
 /** Sends a duplicate while the request or its job is running. */
 
+import type { StateChange } from "../../../../model/run/state-changes.ts";
 import type { TrialPlan } from "../../../../model/run/trial-plan.ts";
 import { type PlannedTrial, toPlay } from "../../../plans/planned-trial.ts";
 import { burstTrials, type Handler, heldTrials } from "../../../plans/route-plans.ts";
@@ -18,6 +19,7 @@ const BURSTS_WITH_RESTARTS = 2;
  * in that round, the trial that is most likely to fail runs first. Otherwise they run in their usual order.
  */
 const IN_ORDER_MAX = 2;
+const BY_CHANCE = "writes to SQLite or files cannot be paused, so the trials find a race there only by chance";
 
 export async function tryDuplicates({ run, target }: JourneyRoute, extent: Extent): Promise<void> {
   const handler = await handlerOf(run, run.name);
@@ -49,7 +51,15 @@ async function openingOf(run: RouteRun, ofJob: readonly TrialPlan[], all: readon
 
 export async function tryBursts({ run, plays }: JourneyRoute, { isQuick }: Pick<Extent, "isQuick">): Promise<void> {
   if (run.hasFailed("duplicate-race")) return;
-  const bursts = burstTrials(await handlerOf(run, run.name));
+  const handler = await handlerOf(run, run.name);
+  const { changes } = (await run.setting.baselines.of([run.name])).trial.end;
+  if (racesByChance(handler, changes)) run.omitted.add(BY_CHANCE);
+  const bursts = burstTrials(handler);
   const isShort = isQuick && (plays.isCostly || plays.restoring.restarts);
   await tryAll(run, isShort ? bursts.slice(0, BURSTS_WITH_RESTARTS) : bursts);
+}
+
+/** Whether the request writes a store, although no proxy has seen a write. */
+export function racesByChance({ points }: Handler, changes: readonly StateChange[]): boolean {
+  return changes.some(({ kind }) => kind !== "call") && points.every(({ at }) => at.kind !== "write");
 }

@@ -3,11 +3,14 @@
  * doubled or lost such an effect.
  */
 import type { StateChange } from "../../../../model/run/state-changes.ts";
+import type { StoreState } from "../../../../model/run/store-state.ts";
 import { baseNameOf } from "../../../../model/run/writes.ts";
 import type { ObservedStep } from "../../../plans/route-plans.ts";
 import type { Baseline } from "../../../play/baselines/baselines.ts";
 import { tablesIn } from "../../../play/state/checkpoint.ts";
 import type { JourneyRoute } from "../../journey-route.ts";
+
+type QueueState = Pick<StoreState, "nextJobAtMs">;
 
 /** The columns whose trials look for a doubled or lost effect. */
 const COUNTING = ["retry", "at-once", "errors", "crash"] as const;
@@ -16,6 +19,8 @@ export function noteUnseenEffects(route: JourneyRoute, once: Baseline, twice: Ba
   const { run, requests, request, target } = route;
   if (once.points.some(({ at }) => at.statement?.name.match(/^s?publish\b/)))
     run.omitted.add(`${request.route}: the messages that it publishes in Redis were not compared`);
+  if (addsDelayedJob(request.before.states, request.after.states))
+    run.omitted.add(`${request.route}: its delayed job got no trials, because the test does not wait for it`);
   const lateChanges = target.state.changes(request.responded, request.settled);
   for (const queue of tracelessQueuesIn(once.points, once.trial.end.changes, lateChanges)) {
     const place = [...tablesIn(request.settled).keys()].find((one) => baseNameOf(one) === queue);
@@ -30,6 +35,11 @@ export function noteUnseenEffects(route: JourneyRoute, once: Baseline, twice: Ba
         blocksPass: isRepeated && situation === "retry",
       });
   }
+}
+
+/** Whether a queue in Redis has its first delayed job. One that had some before may only renew a repeating job. */
+export function addsDelayedJob(before: readonly QueueState[], after: readonly QueueState[]): boolean {
+  return after.some(({ nextJobAtMs }, at) => nextJobAtMs !== undefined && before[at]?.nextJobAtMs === undefined);
 }
 
 /**
