@@ -8,7 +8,7 @@ const declare = (queue: string, setting: string) => ({
   payload: Buffer.concat([Buffer.of(0, 50, 0, 10, 0, 0), text(queue), text(setting)]),
 });
 const PUBLISH = { type: FRAME.method, payload: Buffer.concat([Buffer.of(0, 60, 0, 40, 0, 0), text(""), text("mail")]) };
-const header = (flags: number, properties = Buffer.of()) => ({
+const header = (flags: number, properties: Buffer = Buffer.of()) => ({
   type: FRAME.header,
   payload: Buffer.concat([Buffer.of(0, 60, 0, 0), Buffer.alloc(8), Buffer.of(flags, 0), properties]),
 });
@@ -22,6 +22,6 @@ test.each([
   const sent = new SentMessages(async () => undefined);
   await sent.read();
   const follow = sent.follower(false);
-  for (const frame of frames) follow({ channel: 1, ...frame });
+  for (const frame of frames) follow({ channel: 1, bytes: frame.payload, ...frame });
   expect(sent.uncompared).toEqual(name ? [`no trial waited for the messages of ${name} to expire in RabbitMQ`] : []);
 });
