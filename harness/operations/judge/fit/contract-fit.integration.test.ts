@@ -39,13 +39,13 @@ test("a harmless service passes without a contract, and every report names the c
   const { code, stdout, report } = await run();
   expect(code).toBe(0);
   expect(report.fit).toMatchObject({ harms: [], best: { contract: "ietf-07", verdict: "pass", differences: [] } });
-  expect((await run("--contract", "strict")).code).toBe(1);
   for (const text of [stdout, await read("report.md"), await read("report.html")])
     expect(text).toContain("with --contract ietf-07, these responses pass");
   const checked = await idemproof(["check", "reports/latest/history.ndjson", "--json"], { directory });
   expect((JSON.parse(checked.stdout) as Report).fit).toEqual(report.fit);
   const named = await run("--contract", "ietf-07");
   expect([named.code, named.report.fit]).toEqual([0, undefined]);
+  expect((await run("--contract", "strict")).code).toBe(1);
 });
 
 test("the fit reads the marker of another contract, and leaves out the keys that it would not send", async () => {

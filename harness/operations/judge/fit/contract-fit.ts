@@ -121,9 +121,10 @@ function fits({ kept, differences }: Standing): boolean {
   return kept.length >= FIT_CHECKS_MIN && kept.length > differences.length;
 }
 
-/** A service whose responses decide nothing may ignore the key, so no contract is close to it. */
-function isClose({ kept, result }: Standing): boolean {
-  return kept.length > 0 && result !== "inconclusive";
+/** A service may ignore the key if a retry gets another body, or decides nothing. No contract is close to that. */
+function isClose({ kept, result, differences }: Standing): boolean {
+  const hasOtherBody = differences.some(({ violation }) => violation.kind === "other-body");
+  return kept.length > 0 && result !== "inconclusive" && !hasOtherBody;
 }
 
 function byFit(one: Standing, other: Standing): number {
