@@ -7,7 +7,7 @@ import { temporaryFiles } from "../dev/testing/temporary-files.ts";
 /** The role `app` may store a key, and can read it again only with `READS`. With `SWITCHES`, the service sets that role. */
 const SERVER = `
 const pool = new (require(${JSON.stringify(join(PROJECT, "node_modules", "pg"))}).Pool)({ connectionString: process.env.DATABASE_URL });
-pool.on("error", () => {});
+pool.on("error", () => {}).on("connect", (client) => client.on("error", () => {}));
 async function order(db, key, note) {
   await db.query("begin" + (process.env.SWITCHES ? "; set local role app" : ""));
   await db.query("select pg_advisory_xact_lock(hashtext($1))", [key]);
@@ -26,8 +26,9 @@ pool.query(\`create table orders (id serial primary key, note text); create tabl
   require("node:http").createServer(async (request, response) => {
     if (request.method === "GET") return response.end();
     const [db, { note }] = [await pool.connect(), await require("node:stream/consumers").json(request)];
-    const found = await order(db, request.headers["idempotency-key"], note).finally(() => db.release());
-    response.writeHead(201, { "content-type": "application/json" }).end(JSON.stringify(found));
+    const found = await order(db, request.headers["idempotency-key"], note).catch(() => null);
+    db.release(found === null);
+    response.writeHead(found ? 201 : 500, { "content-type": "application/json" }).end(JSON.stringify(found));
   }).listen(process.env.PORT, "127.0.0.1"));`;
 const ORDER = `curl -sf $IDEMPROOF_URL/orders -H "Idempotency-Key: order-$$-4f1c9a7e" --json '{"note":"tea"}'`;
 const JOURNEY = { journeys: { smoke: { command: ORDER, routes: { "POST /orders": "once" } } } };
