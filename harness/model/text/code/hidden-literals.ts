@@ -7,7 +7,7 @@ import { type Literal, literalsIn, type Span } from "./literals.ts";
 import { SQL, type Syntax } from "./syntaxes.ts";
 
 /** Whether the reader sees this text elsewhere, such as the name of a table. Showing it again reveals nothing. */
-export type IsPublic = (text: string) => boolean;
+type IsPublic = (text: string) => boolean;
 
 interface Cut extends Span {
   readonly standIn: string;
