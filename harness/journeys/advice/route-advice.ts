@@ -38,6 +38,7 @@ import {
   partialKey,
   usedKey,
 } from "./repairs/keys.ts";
+import { openTransactionRepair } from "./repairs/open-transaction.ts";
 import { doubleTakeover, expiredLease, readBesideWrite, releasedLock, unlockedRead } from "./repairs/races.ts";
 import { leftByRefusal, refusalAsError } from "./repairs/refusals.ts";
 import {
@@ -140,6 +141,7 @@ export function repairOf(seen: Seen): Repair | undefined {
   const { history } = seen;
   // Only the owner knows which write a rule is about.
   if (seen.violation.rule) return undefined;
+  if (seen.violation.kind === "open-transaction") return openTransactionRepair(seen);
   if (seen.trial.end.bound) return boundRepair(seen, seen.trial.end.bound);
   if (seen.trial.plan?.cleanup) return eagerCleanup(seen);
   if (seen.trial.plan?.batch) return batchRepair(seen, seen.trial.plan.batch);

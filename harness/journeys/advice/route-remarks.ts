@@ -27,7 +27,7 @@ export function routeRemarks(failure: Case, route: FailedRoute): readonly Remark
 
 function marksOf(failure: Case, { places, column, disturbance, isOfNewRows }: FailedRoute): readonly Remark[] {
   const { kind } = failure.violation;
-  if (kind === "broken-rule") return [];
+  if (kind === "broken-rule" || kind === "open-transaction") return [];
   const there = failure.own.filter(
     (one) => isLasting(one) && isAt(one, places.slice(0, 1)) && (!isOfNewRows || placeOf(one).startsWith("insert")),
   );

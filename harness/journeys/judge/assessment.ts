@@ -10,6 +10,7 @@ import { brokenRulesIn } from "./broken-rules.ts";
 import { misledClientIn } from "./client/views.ts";
 import { afterFinalFailure } from "./final-failures.ts";
 import { answeredOnce, areCallsOfRepeats, SECOND_CALL } from "./open-answer.ts";
+import { openTransactionIn } from "./open-transaction.ts";
 import { type Level, type Weight, weightOf } from "./policy.ts";
 import { byHarm, damageOf } from "./roles/rank.ts";
 import { type Comparison, candidatesFor } from "./violation.ts";
@@ -42,6 +43,9 @@ const LEVELS = ["failure", "question", "note"] as const;
 export function assess(group: RouteGroup, trial: RouteTrial): Assessment | undefined {
   const closest = underEachAnswer(group, trial);
   if (closest === undefined) return undefined;
+  const open = openTransactionIn(trial);
+  if (open && (trial.end.openTransaction?.hasEndedTrial || levelOf(closest) !== "failure"))
+    return { clean: closest.clean, changes: closest.changes, differences: [], response: open };
   const broken = brokenRulesIn(trial);
   if (trial.end.isOfRules) return { ...closest, differences: [], response: broken ?? null };
   // A trial that fails anyway keeps its repair and its entry in a file of known failures. A bound may be only a question.

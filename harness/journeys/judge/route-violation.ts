@@ -12,6 +12,7 @@ import { repeatInWords } from "../../model/target/journeys.ts";
 import { type Assessment, failingIn } from "./assessment.ts";
 import { brokenRulesText } from "./broken-rules.ts";
 import { amountsOf, routeLineOf, wordsOf } from "./counted-trials.ts";
+import { openTransactionIn } from "./open-transaction.ts";
 import { byHarm } from "./roles/rank.ts";
 import { isOfState, mainDifference, withStatisticsLast } from "./roles/shown-difference.ts";
 import { strandedStatusAt } from "./roles/stranded-status.ts";
@@ -46,7 +47,9 @@ export function factsOfFailure(group: RouteGroup, trial: RouteTrial, assessment:
     ...(also.length > 0 ? [`Also wrong: ${also.join(", ")}`] : []),
     `Responses: ${[...responses, ...(repeat ? [repeat] : [])].map(statusInWords).join(", ")}${last ? ` (${last})` : ""}`,
   ];
+  const open = response?.kind === "open-transaction" ? undefined : openTransactionIn(trial);
   const details = [
+    open && `Also, ${open.actual}`,
     stranded && `A row stays in which ${stranded.what} is ${stranded.found}`,
     brokenRules && !response?.ownerRules && `Also, ${brokenRulesText(brokenRules)}`,
     kept.length > 0 && `The failed try has left a write in ${[...new Set(kept)].join(", ")}`,

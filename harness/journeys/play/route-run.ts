@@ -40,6 +40,7 @@ import { OPTIONAL_STEP, reachedPlay } from "./reached-play.ts";
 import { type Facts, groupOf, trialsApart } from "./recorded-group.ts";
 import type { RouteSetting } from "./route-setting.ts";
 import { type Played, TrialPlayer } from "./trial-player.ts";
+import { reasonAfter } from "./trouble.ts";
 import { Turn } from "./turn.ts";
 
 /** The scorecard columns that cannot pass if trials ignore a call to a provider when they compare their results. */
@@ -202,7 +203,13 @@ export class RouteRun {
     if (plan.settledBy) this.candidates.settle(this.candidateOf(plan), plan.settledBy);
     else if (this.findings.wouldHang(this.player.named(plan)))
       this.candidates.leaveOpen(this.candidateOf(plan), "a failure of this route makes requests hang. Repair it first");
-    else return this.turn.play(plan, () => this.#try(plan, isGuess));
+    else
+      return this.turn.play(plan, () => this.#try(plan, isGuess).catch((error) => this.#leaveUndecided(plan, error)));
+    return null;
+  }
+
+  #leaveUndecided(plan: TrialPlan, error: unknown): null {
+    this.candidates.leaveOpen(this.candidateOf(plan), reasonAfter(error, this.setting.target), { blocksPass: true });
     return null;
   }
 

@@ -1,7 +1,7 @@
 /** Lets a phase run until its turn is over, and interrupts it between two trials. It later goes on without playing those again. */
 import type { TrialPlan } from "../../model/run/trial-plan.ts";
 
-class TurnOver extends Error {}
+export class TurnOver extends Error {}
 
 interface Slice {
   /** The phase that runs. Its next slice reuses the results of this one. */

@@ -8,6 +8,7 @@ import { RouteSetting } from "../play/route-setting.ts";
 import type { RestorableTarget } from "../play/service/restorable-target.ts";
 import type { RestoreOptions } from "../play/service/stored-state.ts";
 import { type Checkpoint, changedRows } from "../play/state/checkpoint.ts";
+import { reasonAfter } from "../play/trouble.ts";
 import type { ProbeSetting } from "./identity/probe.ts";
 import type { JourneyRequest } from "./journey-requests.ts";
 import { PAUSES_MS, quietMsOf } from "./record-test.ts";
@@ -112,10 +113,15 @@ export async function playWriter(
     ends: [responded, settled, end].map((one) => target.state.changes(before, one)),
     lateMs: Math.min(end.atMs - responded.atMs + LATE_MS.more, LATE_MS.most),
   };
+  const firstPlaysOf = (setting: RouteSetting): Promise<FirstPlays> =>
+    playFirst(setting, recording).catch((error: unknown) => ({
+      result: "differs",
+      reason: reasonAfter(error, target),
+    }));
   const playWith = async (options: RestoreOptions) => {
     const setting = new RouteSetting(probed, request, before);
     setting.plays.restoring = { ...restoring, ...options };
-    return { setting, first: await playFirst(setting, recording) };
+    return { setting, first: await firstPlaysOf(setting) };
   };
   const levels = () => (restoring.restarts ? [] : target.aliases.levelsFor(request.request));
   // Once the service is known to cache its sessions, a play without an alias may look right by chance.
@@ -123,7 +129,7 @@ export async function playWriter(
     target.aliases.needed && levels().includes("customers") ? await playWith({ aliases: "customers" }) : undefined;
   const { setting, first: shifted } = fresh?.first.result === "equal" ? fresh : await playWith({});
   if (shifted.result === "differs") setting.plays.restoring = { ...restoring, keepsTimes: true };
-  const first = shifted.result === "differs" ? await playFirst(setting, recording) : shifted;
+  const first = shifted.result === "differs" ? await firstPlaysOf(setting) : shifted;
   for (const aliases of (first.result !== "equal" && request.way !== "") || first.result === "differs"
     ? levels()
     : []) {

@@ -116,8 +116,11 @@ export interface SqliteControls extends Pick<DatabaseControls, "failOnce"> {
    */
   learnWrites(send: () => Promise<unknown>): Promise<void>;
   /** An alternative to `learnWrites`: makes `failOnce` refuse this write, if the SQLite file has its table. */
-  chooseWrite(write: SqliteWrite): Promise<void>;
+  chooseWrite(write: SqliteWrite, unlock?: Unlock): Promise<void>;
 }
+
+/** Restarts a service that has left its transaction open, and calls `meanwhile` while it is down. */
+export type Unlock = (meanwhile: () => Promise<void>) => Promise<void>;
 
 export interface SqliteWrite {
   readonly table: string;

@@ -278,6 +278,11 @@ export interface TrialEnd {
   readonly changes: readonly StateChange[];
   /** The `rules` of the target file that the trial has broken. Absent if there are none, and for a baseline. */
   readonly brokenRules?: readonly BrokenRule[] | undefined;
+  /**
+   * The store in which the service still held a transaction open when the trial was over. `hasEndedTrial`: the service
+   * had to be killed before the client could retry, so the state proves nothing.
+   */
+  readonly openTransaction?: { readonly store: string; readonly hasEndedTrial?: true };
   /** Copied from the plan: only `brokenRules` can fail the trial. */
   readonly isOfRules?: true;
   /** For a baseline: the changes before its background job began. A trial that reaches this state will run the same job. */

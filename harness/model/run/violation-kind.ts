@@ -63,6 +63,7 @@ export const VIOLATION_KINDS = [
   "endless-errors",
   "key-outlasts-lease",
   "lock-outlasts-lease",
+  "open-transaction",
   "blocked-message",
   "server-error",
   "timeout",

@@ -10,6 +10,7 @@ import { STORE_LOSSES } from "../../model/run/fault-nature.ts";
 import type { Progress } from "../../model/run/progress.ts";
 import type { Plan, Scenario } from "../../model/run/scenario.ts";
 import type { SkipKind } from "../../model/run/skip-kind.ts";
+import { OpenTransaction } from "../../service/stores/open-transaction.ts";
 import { Budget, type BudgetWatch, harmRankOf } from "./budget.ts";
 import { expectedMs } from "./expected-time.ts";
 import { failedRestart } from "./failed-restart.ts";
@@ -213,6 +214,10 @@ export async function runOne(
   } catch (error) {
     if (budget.signal.aborted)
       return skip(stage, scenario, { reason: budget.skip.skip, kind: budget.skip.kind, isCutShort: true });
+    if (error instanceof OpenTransaction) {
+      await restartAround(stage, error.release);
+      return skip(stage, scenario, { reason: error.message, kind: "other", isCutShort: true, isLacking: true });
+    }
     if (error instanceof Spent) {
       const isLacking = error.kind !== "no-objects" || scenario.id === RACE;
       return skip(stage, scenario, { reason: error.message, kind: error.kind, isCutShort: true, isLacking });
@@ -224,6 +229,23 @@ export async function runOne(
     if (!(error instanceof Failure && error.code === "unavailable")) throw error;
     skip(stage, scenario, { reason: error.message, kind: "other" });
   }
+}
+
+/** Calls `meanwhile` while all processes of the service are down. */
+async function restartAround(
+  { running: { urls, controls, workers } }: Stage,
+  meanwhile: () => Promise<void>,
+): Promise<void> {
+  const names = workers?.all.map(({ name }) => name) ?? [];
+  await Promise.all([
+    ...urls.map((_, replica) => controls.kill?.(replica)),
+    ...names.map((name) => workers?.kill(name)),
+  ]);
+  await meanwhile();
+  await Promise.all([
+    ...urls.map((_, replica) => controls.restart?.(replica)),
+    ...names.map((name) => workers?.untilBack(name)),
+  ]);
 }
 
 export function skip(

@@ -47,6 +47,7 @@ export interface Dialect {
   /** The session's id in the store's reports of lock waits, or null if the store reports none. */
   readonly pid: number | null;
   readonly isInTransaction: boolean;
+  readonly isAborted?: boolean;
   /** Whether the store has responded to every command sent so far. */
   readonly isQuiet: boolean;
   /** Whether the client has announced the end of the session. */

@@ -66,6 +66,8 @@ export interface HeldSession {
   readonly isEnded: boolean;
   /** Whether a transaction is open, so that the next statement will belong to it. */
   readonly isInTransaction: boolean;
+  /** Whether an error has aborted the open transaction, which then holds no locks. */
+  readonly isAborted?: boolean;
   /** Sends the held step to the store. Resolves when the store has responded; the response is kept until `deliver`. */
   release(): Promise<StepResult>;
   /**

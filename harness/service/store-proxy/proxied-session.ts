@@ -84,6 +84,10 @@ export class ProxiedSession implements HeldSession {
     return this.#isEnded;
   }
 
+  get isAborted(): boolean {
+    return this.#dialect.isAborted ?? false;
+  }
+
   get isInTransaction(): boolean {
     return this.#dialect.isInTransaction;
   }

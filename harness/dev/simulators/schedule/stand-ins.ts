@@ -34,6 +34,7 @@ export function environmentOf(index: number) {
   return {
     index,
     kills: 0,
+    state: { blockedReads: [] },
     trialPlans: new Set<object>(),
     signIns: { mayHelp: () => false, mayHelpRetry: () => false },
     strays: new StrayWrites(),

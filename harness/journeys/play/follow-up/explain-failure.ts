@@ -28,6 +28,7 @@ const TIMER_TIMES = 4;
 export async function explainFailure(player: TrialPlayer, plan: TrialPlan, second: Played): Promise<void> {
   const { setting, later, findings, judge } = player.route;
   const [{ play }, { target, service }] = [second, setting];
+  if (second.review.sites.includes("open-transaction")) return;
   const ended = await target.state.checkpoint();
   const hasMetJob = target.gate.job.worker !== undefined;
   const statements = target.gate.observed.map(({ at }) => at.statement?.name);

@@ -4,6 +4,7 @@ import { channel } from "node:diagnostics_channel";
 import { settleAll } from "../../../core/settle-all.ts";
 import type { StateChange } from "../../../model/run/state-changes.ts";
 import type { StoreState } from "../../../model/run/store-state.ts";
+import { isLockTimeout, lockedStoreOf } from "../../../service/stores/open-transaction.ts";
 import { ANY_TABLE } from "../background/polls.ts";
 import { hasNearJob, jobsIn } from "../background/queue-jobs.ts";
 import type { StrayWrites } from "../background/stray-writes.ts";
@@ -43,10 +44,18 @@ interface Restorable extends Restartable {
 /** Gets a message for each read of the first store. Idemproof's own tests use it to count the demo's database reads. */
 const readings = channel("idemproof:reading");
 
+/** A read waits for a lock of the service this many times, before the service is restarted to end that lock. */
+const READS_MAX = 3;
+
 export class StoredState {
   /** Whether Idemproof has changed the present rows in a way that the service could not. */
   isEdited = false;
+  /** Makes the next restore restart the service, which may hold a lock, or be in the middle of a broken trial. */
+  isRestartDue = false;
+  /** The store of each read that succeeded only after a restart, because the service kept a lock. */
+  readonly blockedReads: string[] = [];
   readonly #target: Restorable;
+  #pauses = 0;
   #spread: Checkpoint["spread"];
   /** The checkpoint that was just read. It is cleared before the event loop handles its next event. */
   #justTaken: Checkpoint | undefined;
@@ -55,8 +64,20 @@ export class StoredState {
     this.#target = target;
   }
 
-  checkpoint(): Promise<Checkpoint> {
-    return this.#checkpoint([]);
+  async checkpoint(): Promise<Checkpoint> {
+    const { gate, restarts } = this.#target;
+    for (let left = READS_MAX - 1; ; left -= 1) {
+      try {
+        return await this.#checkpoint([]);
+      } catch (error) {
+        // A request that runs, or that Idemproof holds, has a right to its locks.
+        const isIdle = this.#pauses === 0 && !gate.isAsked && gate.open.held.size === 0;
+        if (!isLockTimeout(error) || !isIdle || left < 0) throw error;
+        if (left > 0) continue;
+        this.blockedReads.push(lockedStoreOf(error));
+        await restarts.all(async () => undefined);
+      }
+    }
   }
 
   /** Like `checkpoint`, but reuses one that was just read. The caller must have sent nothing during that read. */
@@ -138,11 +159,12 @@ export class StoredState {
     await jobClock.stopTimers(checkpoint.waitingJobs);
     // The write fails if the service has left a transaction open, so restart and write again.
     // Any other error is thrown then.
-    const restored = options.restarts ? null : await gate.paused(0, write).catch(() => null);
+    const restored = options.restarts || this.isRestartDue ? null : await this.#paused(0, write).catch(() => null);
     if (restored !== null) return restored;
+    this.isRestartDue = false;
     await restarts.all(write);
     await jobClock.stopTimers(checkpoint.waitingJobs);
-    return gate.paused(QUIET_MS, write);
+    return this.#paused(QUIET_MS, write);
   }
 
   /** Changes the present rows. Returns false if a store refuses that, as a constraint may. */
@@ -158,7 +180,7 @@ export class StoredState {
       await this.#write(states);
       this.#spread ??= spread;
     };
-    return this.#target.gate.paused(QUIET_MS, write).then(
+    return this.#paused(QUIET_MS, write).then(
       () => true,
       () => false,
     );
@@ -175,13 +197,18 @@ export class StoredState {
       deadlines.noteAges(changedRows(now, { ...now, states }));
     };
     // Ignore a failure on a row that the service keeps locked: real elapsed time would not release that lock either.
-    await gate.paused(QUIET_MS, write).catch(() => undefined);
+    await this.#paused(QUIET_MS, write).catch(() => undefined);
     polls.wrote([ANY_TABLE]);
     polls.disturb();
     if (wakesQueues && gate.hasQueue && (await jobs.areNear())) {
       await restarts.queueWorkers();
       await jobs.untilNone();
     }
+  }
+
+  #paused<Value>(quietMs: number, work: () => Promise<Value>): Promise<Value> {
+    this.#pauses += 1;
+    return this.#target.gate.paused(quietMs, work).finally(() => (this.#pauses -= 1));
   }
 
   #changes(from: Checkpoint, to: Checkpoint, isLeftOut: (row: ChangedRow) => boolean): readonly StateChange[] {

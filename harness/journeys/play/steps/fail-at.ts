@@ -39,7 +39,10 @@ export async function failAt(play: Play, { member, fault, hasDuplicate }: StepOf
   const send = () =>
     play.send([member], 0, { isThroughLink: id === "response-lost", isFaulted: !at.isLate, delayMs: holdsMs });
   if (at.verb !== undefined) {
-    await service.running.controls.sqlite?.chooseWrite({ table: at.place, verb: at.verb });
+    await service.running.controls.sqlite?.chooseWrite({ table: at.place, verb: at.verb }, (release) => {
+      play.end.openTransaction = { store: "SQLite", hasEndedTrial: true };
+      return target.restarts.all(release);
+    });
     return service.faults.around({ fault: "write-refused", moment: 1 }, names, send);
   }
   const { kind } = requests.named(member).job ?? {};

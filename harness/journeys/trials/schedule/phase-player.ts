@@ -1,9 +1,11 @@
 /** Plays one turn of a phase on a route, and keeps its trials only if the recorded request still works. */
 
+import { END_IT } from "../../../service/stores/open-transaction.ts";
 import { ControlLost } from "../../play/baselines/control.ts";
 import { expiredTokenIn } from "../../play/baselines/expired-token.ts";
 import type { CandidateName } from "../../play/candidate-log.ts";
 import { SignedOut } from "../../play/service/sign-ins.ts";
+import { reasonAfter } from "../../play/trouble.ts";
 import { LEFT_BY_QUICK } from "../columns/common-gaps.ts";
 import { PHASES } from "../columns/list.ts";
 import { noteLife } from "../experiments/life/key-life.ts";
@@ -115,7 +117,15 @@ export class PhasePlayer {
       const mayWait = (): boolean =>
         isDone && !phase.restarts && list.openIn(phase.situation).some((one) => one !== phase && list.sizes.get(one));
       const work = async (): Promise<void> => {
-        isDone = await playSlice(this.#shared, task, extent);
+        const { length } = target.state.blockedReads;
+        isDone = await playSlice(this.#shared, task, extent).catch((error: unknown) => {
+          run.candidates.leaveOpen(candidateOf(phase), reasonAfter(error, target), { blocksPass: true });
+          return true;
+        });
+        // Only a trial can fail for such a lock, but it may also have spoiled an experiment.
+        const blocked = target.state.blockedReads[length];
+        const reason = `the service left a transaction or a lock open in ${blocked}, and had to be restarted. ${END_IT}`;
+        if (blocked !== undefined) run.candidates.leaveOpen(candidateOf(phase), reason, { blocksPass: true });
       };
       await this.#unlessControlIsLost(route, phase.title, () => run.controlled(work, { hasTrials, isLast, mayWait }));
     };
@@ -201,13 +211,14 @@ export class PhasePlayer {
     try {
       await work();
     } catch (error) {
-      if (!(error instanceof ControlLost || error instanceof SignedOut)) throw error;
+      const isLost = error instanceof ControlLost || error instanceof SignedOut;
+      const reason = isLost ? error.message : reasonAfter(error, target);
       // The recorded request no longer works, so discard the new trials.
       // Keep the reruns that confirm a failure: the request was checked right before each.
       run.trials = run.trials.filter(({ end }, at) => at < trialCount || end.isSecondPlay);
       run.gaps.length = gapCount;
       run.facts.pairs = pairs;
-      run.facts.notTested = `during the ${title}, ${error.message}`;
+      run.facts.notTested = `during the ${title}, ${reason}`;
       const list = this.#agenda.listOf(run.name);
       this.#agenda.progress?.of(route).discard();
       list.undo(titles);

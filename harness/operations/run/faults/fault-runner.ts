@@ -125,8 +125,8 @@ export class FaultRunner {
     try {
       await work();
     } finally {
-      hasFired = await placedFault.heal(this.#parts.sender.throughLink.slice(before));
-      this.#parts.placedFaults.end(placedFault);
+      const outcomes = this.#parts.sender.throughLink.slice(before);
+      hasFired = await placedFault.heal(outcomes).finally(() => this.#parts.placedFaults.end(placedFault));
     }
     return hasFired;
   }

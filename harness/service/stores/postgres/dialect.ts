@@ -75,6 +75,10 @@ export class PostgresDialect implements Dialect {
     return this.#state !== "I" || this.splitCommit !== null || this.#hasFlushed;
   }
 
+  get isAborted(): boolean {
+    return this.#state === "E";
+  }
+
   get isQuiet(): boolean {
     return this.#state !== null && this.#outstanding === 0 && this.#awaited === null;
   }

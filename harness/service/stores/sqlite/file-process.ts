@@ -51,7 +51,9 @@ function runAt(own: Libsql.Database, url: string, busyMs: number, { copy, statem
   rmSync(copy, { force: true });
   try {
     if (isWrite) {
-      own.exec(["pragma watched.synchronous = off", "begin exclusive", ...statements, "commit"].join(";\n"));
+      // Without statements, only a writer of the service shall block this job, and no reader.
+      const begin = statements.length === 0 ? "begin immediate" : "begin exclusive";
+      own.exec(["pragma watched.synchronous = off", begin, ...statements, "commit"].join(";\n"));
       return { rows: [] };
     }
     // Take the read lock first, because a prepared statement that fails while running would stay open.

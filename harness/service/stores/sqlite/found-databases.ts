@@ -22,10 +22,18 @@ export function foundDatabases(search: Search, { owners, signal, scratch, logsWr
   const failures = new Map<string, string>();
   const openedMs = Date.now();
   const isWritten = (path: string) => (statSync(path, { throwIfNoEntry: false })?.mtimeMs ?? 0) > openedMs;
+  const files = new Map<string, RestorableFile>();
+  const hasWrites = (path: string): boolean => [path, `${path}-wal`].some(isWritten);
+  const staysLocked = async (withinMs: number): Promise<boolean> => {
+    for (const [path, file] of files) if (hasWrites(path) && (await file.staysLocked(withinMs))) return true;
+    return false;
+  };
   const open = async (path: string, name: string): Promise<RestorableStore | null> => {
-    const store = namedStore(name, new RestorableFile(path, signal, scratch, logsWrites), owners);
+    const file = new RestorableFile(path, signal, scratch, logsWrites);
+    const store = namedStore(name, file, owners);
     try {
       await store.read();
+      files.set(path, file);
       return store;
     } catch (error) {
       await store[Symbol.asyncDispose]();
@@ -36,8 +44,8 @@ export function foundDatabases(search: Search, { owners, signal, scratch, logsWr
     }
   };
   return {
-    store: joinedStore(search, open),
+    store: { ...joinedStore(search, open), staysLocked },
     /** Messages about the files that cannot be restored. Only files that have changed are reported. */
-    unrestored: () => [...failures].flatMap(([path, text]) => ([path, `${path}-wal`].some(isWritten) ? text : [])),
+    unrestored: () => [...failures].flatMap(([path, text]) => (hasWrites(path) ? text : [])),
   };
 }

@@ -10,6 +10,9 @@ import type { Reading } from "../reading.ts";
 import { newCopyPath } from "./file-copy.ts";
 import type { QueryJob, QueryResult } from "./query-process.ts";
 
+/** A write gets this much longer than its wait for a lock, so that its process can report that lock. */
+const REPORT_MS = 30_000;
+
 export async function readSqlite(
   path: string,
   queries: readonly string[],
@@ -34,7 +37,7 @@ function resultOf(job: Omit<QueryJob, "copy">, signal: AbortSignal): Promise<Que
 }
 
 function fromProcess(job: QueryJob, signal: AbortSignal): Promise<QueryResult> {
-  const { timeoutMs: timeout } = job;
+  const timeout = job.timeoutMs + (job.isWrite ? REPORT_MS : 0);
   const program = new URL("./query-process.js", import.meta.url);
   const child = fork(program, { execArgv: [], stdio: "ignore", signal, timeout, killSignal: "SIGKILL" });
   return new Promise((resolve, reject) => {

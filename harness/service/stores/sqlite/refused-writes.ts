@@ -4,13 +4,16 @@
  * during one whole request.
  */
 
-import type { SqliteControls, SqliteWrite } from "../../../model/run/controls.ts";
+import type { SqliteControls, SqliteWrite, Unlock } from "../../../model/run/controls.ts";
+import { isLockTimeout, OpenTransaction } from "../open-transaction.ts";
 import { noteOwnTriggers } from "./own-triggers.ts";
 import { readSqlite, writeSqlite } from "./query.ts";
 import { isSqlite, sqliteFilesBelow } from "./scratch-files.ts";
 import { quoted } from "./table-shapes.ts";
 
 const TIMEOUT_MS = 30_000;
+/** A service that holds its lock for this long after a refused write has left its transaction open. */
+const OPEN_MS = 5_000;
 const LOG = "idemproof_writes";
 const REFUSAL = "idemproof_refusal";
 const WORDS = { insert: "an insert into", update: "an update of", delete: "a delete from" };
@@ -21,11 +24,13 @@ const TABLES =
 export async function sqliteControls(path: string, isGuess: boolean): Promise<SqliteControls | undefined> {
   if (isGuess && !(await isSqlite(path).catch(() => false))) return undefined;
   let writes: readonly SqliteWrite[] = [];
+  let unlock: Unlock | undefined;
   return {
     async learnWrites(send) {
       writes = await recurringWrites(path, send);
     },
-    async chooseWrite(write) {
+    async chooseWrite(write, given) {
+      unlock = given;
       writes = (await column(path, TABLES)).includes(write.table) ? [write] : [];
     },
     async failOnce(moment = 1) {
@@ -33,10 +38,18 @@ export async function sqliteControls(path: string, isGuess: boolean): Promise<Sq
       if (write === undefined) return async () => ({ hasFired: false });
       await run(path, [trigger(REFUSAL, "before", write, "select raise(fail, 'database or disk is full')")]);
       noteOwnTriggers(path, 1);
-      return async () => {
-        await run(path, [`drop trigger if exists ${REFUSAL}`]);
+      const place = `${WORDS[write.verb]} ${write.table}`;
+      const release = async (): Promise<void> => {
+        await writeSqlite(path, [`drop trigger if exists ${REFUSAL}`], OPEN_MS);
         noteOwnTriggers(path, 1);
-        return { hasFired: true, place: `${WORDS[write.verb]} ${write.table}` };
+      };
+      return async () => {
+        await release().catch((error: unknown) => {
+          if (!isLockTimeout(error)) throw error;
+          if (unlock === undefined) throw new OpenTransaction(place, release);
+          return unlock(release);
+        });
+        return { hasFired: true, place };
       };
     },
   };

@@ -1,6 +1,7 @@
 /** Restores a SQLite database with SQL statements, because the running service would not notice a replaced file. */
 import { statSync } from "node:fs";
 import type { RestorableStore, StoreState } from "../../../model/run/store-state.ts";
+import { isLockTimeout } from "../open-transaction.ts";
 import { editedRows, RESTORE_LOCK_MS, WATCH_TRIES_MAX, worthWatching } from "../restoring.ts";
 import { sqlText } from "../written-row.ts";
 import { headOf } from "./file-copy.ts";
@@ -67,6 +68,13 @@ export class RestorableFile implements RestorableStore {
       ...(anchor ? [forgetting(anchor)] : []),
     ]);
     noteOwnTriggers(this.#path, 2 * triggers.length);
+  }
+
+  /** Whether the service holds the lock for writing during all of `withinMs`. Each try waits `RESTORE_LOCK_MS`. */
+  async staysLocked(withinMs: number): Promise<boolean> {
+    for (let leftMs = withinMs; leftMs > 0; leftMs -= RESTORE_LOCK_MS)
+      if (!(await this.#file.write([]).then(() => false, isLockTimeout))) return false;
+    return true;
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
