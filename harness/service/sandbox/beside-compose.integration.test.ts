@@ -32,7 +32,7 @@ test("a command beside a compose file reaches the stack's database, and not the 
   const target = await readTarget(directory);
   const options = { logs: await temporaryFiles(), secrets: [], signal: new AbortController().signal, onStep: () => {} };
   await using reaper = new Reaper();
-  const sandbox = await Sandbox.open(reaper, target, options, async () => {});
+  const sandbox = await Sandbox.open(reaper, target, { ...options, stage: "calm", usesLinks: false }, async () => {});
   const names = { postgres: `postgres://127.0.0.1:${ofStack}/shop` };
   const start = target.file.start as TargetStart;
   await runStep(reaper, { ...options, start, directory, names, sandbox }, "migrate", migrate);
