@@ -5,6 +5,7 @@
 
 import { type Random, randomOf } from "../../core/random.ts";
 import { type AttemptPlan, BENCH_SCENARIO } from "../../model/run/scenario.ts";
+import { isShed } from "../../model/run/shed-load.ts";
 import { matchesAny } from "../../model/target/contract.ts";
 import type { Micros, Outcome } from "../../model/target/operation.ts";
 import { AttemptBuilder } from "../../operations/run/sending/attempt-builder.ts";
@@ -220,7 +221,8 @@ export class Traffic {
       case "conflict":
         return inFlight.answers !== "undocumented" && matchesAny(inFlight.answers, outcome);
       case "mismatch":
-        return mismatch !== "undocumented" && matchesAny(mismatch, outcome);
+        // Without a promise, the service may refuse it in any way, or execute it. The invariants find a replay.
+        return mismatch === "undocumented" ? !isShed(outcome) : matchesAny(mismatch, outcome);
     }
   }
 

@@ -44,7 +44,7 @@ test("a bench finds its baseline, and times no throttled request", OPTIONS, asyn
   expect(target.spent.throttled).toBe(truth.throttled);
   expect(target.spent.created.toSorted()).toEqual(truth.created.toSorted());
   for (const { left, samples, throttled = 0, strayed } of target.classes)
-    if (left === null) expect([samples + throttled, strayed]).toEqual([20, 0]);
+    if (left === null) expect([samples + throttled, strayed]).toEqual([15, 0]);
 });
 
 test("without a list, a bench does not pass a service that ignores its keys", OPTIONS, async ({ expect }) => {
