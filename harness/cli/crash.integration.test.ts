@@ -70,9 +70,15 @@ function afterFailure(bug: string): string {
 }
 
 test.each([
-  ["an error in a trial and in its trace", "TrialTraces.prototype.addedTo = fail; fail()", 1],
-  ["an uncaught error", "setImmediate(fail)", 5],
-])("%s keeps the failures of a journey in every report", async (_, bug, exitCode) => {
+  [
+    "an error in a trial and in its trace",
+    "TrialTraces.prototype.addedTo = fail; fail()",
+    1,
+    "an error stopped Idemproof",
+    "done",
+  ],
+  ["an uncaught error", "setImmediate(fail)", 5, "the run failed", "failed"],
+])("%s keeps the failures of a journey in every report", async (_, bug, exitCode, words, ending) => {
   const place = await planted(afterFailure(bug));
   const target = studioTarget("hours", { NODE_OPTIONS: "" });
   const start = { ...target.start, toxiproxy: false };
@@ -81,10 +87,10 @@ test.each([
   const read = (name: string) => readFile(join(place.directory, "out", name), "utf8");
   for (const text of [stdout, ...(await Promise.all(["report.md", "report.html", "junit.xml"].map(read)))])
     expect(text).toContain("changed twice");
-  expect(stdout).toContain("the run failed: planted");
+  expect(stdout).toContain(`${words}: planted`);
   expect(stdout).not.toContain("no failure");
   expect(stdout).toMatch(/^(FAIL|ERROR) .*; [1-9]\d* failures?[,;]/m);
-  expect(JSON.parse(await read("report.json"))).toMatchObject({ verdict: "fail", ending: "failed" });
+  expect(JSON.parse(await read("report.json"))).toMatchObject({ verdict: "fail", ending });
   expect(code, stderr).toBe(exitCode);
 });
 

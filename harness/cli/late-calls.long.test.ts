@@ -21,8 +21,10 @@ async function tested(command: string, env: Record<string, string>) {
       command: `exec ${process.execPath} ${SERVER}`,
       env: { PORT: "${port}", DEPENDENCY: "${dependency.mail}", ...env },
     },
-    contract: { extends: "neutral", replay: { body: "verbatim" } },
+    contract: { extends: "neutral", replay: { body: "verbatim" }, fingerprint: "none" },
+    // The orders are in the server's memory, so only its responses and mails can be judged.
     effects: undefined,
+    tables: { undecided: "warn" },
     dependencies: { mail: { respond: { "POST /*": { status: 202, body: {} } } } },
   });
   const reports = join(folder, "reports");

@@ -19,7 +19,7 @@ async function replaySettingsOf(options: DirectOptions): Promise<ReplaySettings>
 }
 
 test("a target that options describe is the same again when it is read from its source", async () => {
-  const options = { ...PLAIN, success: ["200"], contract: "stripe-v1" };
+  const options = { ...PLAIN, success: ["200"], contract: "stripe-v1", responsesOnly: true };
   expect(await targetAgain((await replaySettingsOf(options)).source, {})).toEqual(await directTarget(options));
 });
 

@@ -21,7 +21,7 @@ export function writeCreditTarget(folder: string, env: Record<string, string>, o
       },
     },
     operations: { create: { request, success: [201], outcome: ["/amount"] } },
-    contract: "neutral",
+    contract: { extends: "neutral", fingerprint: "none" },
     effects: undefined,
     tables: { undecided: "inconclusive" },
     ...(calls && { dependencies: { provider } }),
