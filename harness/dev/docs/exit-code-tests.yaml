@@ -30,8 +30,6 @@
   - "a route that was safe fails when it runs again, also in an update and from the history alone"
 "The service repeats a payment at a mock with `ignoresKeys: true`":
   - "a payment that is repeated at a provider that ignores keys fails the run"
-"You give `run --url` no `--contract`, and the service violates the default contract `strict`":
-  - "a harmless service still exits with 1, and every report names the contract under which it passes"
 "`again` or `replay` reproduces the failure":
   - "a failure stays open until its replay passes, and its files stay after that"
   - "a violation of check-then-act shows again, with the plans of the run, and every repeat writes a report"
@@ -47,6 +45,8 @@
   - "a misspelt field in a short known file is an error, because it would accept too much"
 "`--route` matches no route":
   - "a --route that matches nothing stops the run, and lists the routes"
+"You name no target, and there is no `target.yaml`":
+  - "a bare %s without a target file exits with 2, and names init and the reference"
 "A migration fails, or the service does not start":
   - "a failed migration stops the run with its log"
   - "a service that does not start behind the store proxy gets the line that makes it pass"
@@ -73,12 +73,14 @@
 "`merge` gets a shard twice, or a shard of another run":
   - "shards add up to the unsharded run, and merge notices one that is missing, copied, or foreign"
 "A service of `matrix` does not start, and no other one fails":
-  - "operations without a watched effect pass only without `undecided: inconclusive`, also in a matrix"
+  - "operations without a watched effect pass only with `undecided: warn`, also in a matrix"
 "A question about a journey is unanswered":
   - "a new route that calls a provider again is a question, which an update does not answer"
   - "a repeated call is a question while its mock has neither `key` nor `ignoresKeys`"
 "During a trial, the service makes a call that its mock does not describe":
   - "a call that only a trial makes, and that no mock describes, is inconclusive"
+"The sandbox blocks a call or a write of the running service":
+  - "a call that is blocked during a request prevents a pass, until the file ignores it"
 "A planned trial could not run, or your test no longer reaches a saved route":
   - "the repaired routes pass beside an unreached trial, and a route of the snapshot that the test no longer sends"
   - "a route that never plays clean is not tested, and prevents a pass"
@@ -86,8 +88,8 @@
   - "a suite whose writes are all refused gets a message with the refusal"
 "The service responds differently than in an in-process suite, and you have not accepted that":
   - "its repaired twin passes, once the snapshot lists the routes that do not replay"
-"With `tables.undecided: inconclusive`, an operation changes no row and makes no call":
-  - "operations without a watched effect pass only without `undecided: inconclusive`, also in a matrix"
+"A run that should judge effects sees none of an operation":
+  - "operations without a watched effect pass only with `undecided: warn`, also in a matrix"
 "The service needs MySQL, Redis, or RabbitMQ, and that server is not installed":
   - "a target that names MySQL is skipped with a clear reason if none is installed"
   - "is skipped with a clear reason if no Redis is installed"
@@ -101,7 +103,7 @@
   - "one inconclusive repeat keeps a replay from passing"
 "`merge` lacks a shard, or the worst result of `matrix` is inconclusive":
   - "shards add up to the unsharded run, and merge notices one that is missing, copied, or foreign"
-  - "operations without a watched effect pass only without `undecided: inconclusive`, also in a matrix"
+  - "operations without a watched effect pass only with `undecided: warn`, also in a matrix"
 "`bench` cannot decide a threshold, or `load` cannot see all effects":
   - "exits with 4 if only a threshold is missed, and with 3 if its result is unknown"
   - "does not take one page of the effects for lost operations"

@@ -39,12 +39,7 @@ export const sandbox = z.union([
       .describe(
         "What else the service may use: addresses such as `localhost:9080`, `api.example.com:443`, or `*:443`, URLs, and the paths of Unix sockets, files, or folders. The service changes the originals of these paths",
       ),
-    ignore: z
-      .array(entry)
-      .optional()
-      .describe(
-        "Addresses and paths that stay blocked, and whose use is no effect, such as telemetry. If the running service tries any other, the run is inconclusive",
-      ),
+    ignore: z.array(entry).optional().describe("Blocked addresses and paths whose use is no effect, such as telemetry"),
     link: paths.describe(
       "Large files or folders that the run's copy of the project leaves out. The service reads them through a link, and cannot change them",
     ),

@@ -129,7 +129,7 @@ export const start = z.strictObject({
   sandbox: sandbox
     .default(true)
     .describe(
-      "The commands cannot change your data, and can connect only to the run's servers and their own ports. `install` can also download. `{ allow: [localhost:9080, ./test.db] }` adds exceptions, and `false` removes all protection",
+      "Keeps all commands from your own servers and data. `{ allow: [localhost:9080, ./test.db] }` adds exceptions",
     ),
   storeProxy: z
     .boolean()
