@@ -18,7 +18,7 @@ test("a correct file is read with its defaults and its complete contract", async
   await writeFile(join(directory, "target.yaml"), targetText({ rest: "contract: { leaseMs: 1000 }" }));
   const target = await readTarget(directory);
   expect(target.directory).toBe(directory);
-  expect(target.contract).toMatchObject({ id: expect.stringMatching(/^strict/), leaseMs: 1000 });
+  expect(target.contract).toMatchObject({ id: expect.stringMatching(/^neutral/), leaseMs: 1000 });
   expect(target.file.start).toMatchObject({ replicas: 2, readyMs: 20_000, prepareMs: 300_000 });
   expect(target.file.callers).toEqual({ anyone: { headers: {} } });
 });
