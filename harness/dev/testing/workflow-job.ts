@@ -17,7 +17,7 @@ export interface Runners {
   readonly temporary?: string;
 }
 
-const WORKFLOW = ".github/workflows/idemproof.yml";
+const WORKFLOWS = [".github/workflows/idemproof.yml", ".github/workflows/idemproof.nightly.yml"];
 
 const execute = promisify(execFile);
 
@@ -30,8 +30,8 @@ export async function runWorkflowJob(repository: string, job: string, runners: R
   const [workspace, home, cache] = [join(machine, "work"), join(machine, "home"), join(runners.folder, "cache.tar")];
   await mkdir(home);
   await execute("git", ["clone", "--quiet", repository, workspace]);
-  const text = await readFile(join(workspace, WORKFLOW), "utf8");
-  const { steps, defaults } = parse(text).jobs[job];
+  const texts = await Promise.all(WORKFLOWS.map((path) => readFile(join(workspace, path), "utf8")));
+  const { steps, defaults } = texts.map((text) => parse(text).jobs[job]).find(Boolean);
   const variables = {
     ...process.env,
     // Give Idemproof an empty cache. HOME stays unchanged, so the package managers keep their settings and downloads.
@@ -41,7 +41,7 @@ export async function runWorkflowJob(repository: string, job: string, runners: R
     INVOCATION_ID: randomUUID(),
     RUNNER_TEMP: runners.temporary ?? join(machine, "temporary"),
   };
-  const hash = createHash("sha256").update(text).digest("hex");
+  const hash = createHash("sha256").update(texts.join()).digest("hex");
   let output = "";
   for (const step of steps as readonly Step[]) {
     const command = step.run ?? cacheCommand(step, cache) ?? artifactCommand(step, runners.folder);
@@ -65,6 +65,8 @@ export async function runWorkflowJob(repository: string, job: string, runners: R
 /** Returns the shell command that replaces a cache step. The command must run in the home folder. */
 function cacheCommand({ uses = "", with: settings = {} }: Step, archive: string): string | undefined {
   const paths = String(settings["path"]).replaceAll("~/", "").replaceAll("\n", " ");
+  // The package managers use the downloads of this machine.
+  if (!paths.startsWith(".cache/idemproof/")) return undefined;
   if (uses.startsWith("actions/cache/restore@")) return `test ! -f '${archive}' || tar -xf '${archive}'`;
   return uses.startsWith("actions/cache/save@") ? `tar -cf '${archive}' $(ls -d ${paths} 2>/dev/null)` : undefined;
 }

@@ -45,6 +45,22 @@ export class CiProject {
     return Object.keys(valueIn(this.target, ["journeys"]) ?? {});
   }
 
+  /** The files from which journeys take their requests, relative to the target file. */
+  get journeyFiles(): readonly string[] {
+    const files = this.journeys.flatMap((name) => valueIn(this.target, ["journeys", name, "file"]));
+    return files.filter((one) => typeof one === "string");
+  }
+
+  /** Resolves a path that the target file names. */
+  beside(path: string): string {
+    return resolve(this.root, this.folder, dirname(this.file), path);
+  }
+
+  /** The text of a file that the target file names. Empty if no such file exists. */
+  readBeside(path: string): string {
+    return orElse(() => readFileSync(this.beside(path), "utf8"), "");
+  }
+
   /** A string setting of `start`, or an empty string if it is not set. */
   start(key: string): string {
     const value = valueIn(this.target, ["start", key]);

@@ -56,6 +56,10 @@ export function packageRunner(project: CiProject): string {
   return isModernYarn(managerOf(project), project) ? "yarn run" : "npx --no-install";
 }
 
+export function usesNpm(project: CiProject): boolean {
+  return managerOf(project).name === "npm";
+}
+
 /**
  * Detects the package manager. Also reads parent folders, because in a workspace only the root's package.json names it.
  */

@@ -6,7 +6,7 @@
 import { shellWord } from "../../core/shell-word.ts";
 import type { CiProject } from "./ci-project.ts";
 import { goSteps, javaSteps, nodeSteps } from "./language-steps.ts";
-import { managerSteps, nodePackageSteps, packageRunner } from "./node-packages.ts";
+import { managerSteps, nodePackageSteps, packageRunner, usesNpm } from "./node-packages.ts";
 import { listedSpecOf, npmPermissionFor, type PackageSource, TARBALL } from "./own-package.ts";
 import { pythonPackageSteps, pythonSteps } from "./python-steps.ts";
 import { type Step, verbatim } from "./step.ts";
@@ -37,6 +37,16 @@ export function installedCommand(project: CiProject, { kind }: PackageSource): s
   return kind === "dependency" ? `${packageRunner(project)} idemproof` : `"${OWN_FOLDER}/node_modules/.bin/idemproof"`;
 }
 
+/** Returns the variables with which Idemproof finds what the steps of `runSetup` have installed. */
+export function setupVariables(project: CiProject, source: PackageSource): Step["env"] {
+  return needsOwnFolder(project, source) ? { NODE_PATH: "${{ runner.temp }}/idemproof/node_modules" } : {};
+}
+
+/** Whether testcontainers must lie outside the project. npm cannot add it to the packages of another manager. */
+function needsOwnFolder(project: CiProject, { kind }: PackageSource): boolean {
+  return kind === "dependency" && project.isCompose && !usesNpm(project);
+}
+
 function toolSteps({ values }: CiProject): readonly Step[] {
   return Object.entries(TOOLS)
     .filter(([name]) => new RegExp(`\\b${name} (install|run|sync|venv|pip|exec)\\b`).test(values))
@@ -49,6 +59,8 @@ function serverSteps({ values }: CiProject): readonly Step[] {
 }
 
 function installSteps(project: CiProject, source: PackageSource): readonly Step[] {
+  if (needsOwnFolder(project, source))
+    return [{ run: `npm install --prefix "${OWN_FOLDER}" --no-audit --no-fund ${TESTCONTAINERS}` }];
   if (source.kind === "dependency")
     return project.isCompose
       ? [{ run: `npm install --no-save${npmPermissionFor(listedSpecOf(project) ?? "")} ${TESTCONTAINERS}` }]

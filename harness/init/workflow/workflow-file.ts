@@ -1,5 +1,5 @@
 /**
- * Finds the workflow file of a target file. Each service of a repository gets its own, so that adding a gate never
+ * Finds the workflow files of a target file. Each service of a repository gets its own, so that adding a gate never
  * replaces another one.
  */
 import { readdirSync, readFileSync } from "node:fs";
@@ -12,29 +12,36 @@ import type { CiProject } from "./ci-project.ts";
 import { evaluated, verbatim } from "./step.ts";
 
 export interface WorkflowFile {
-  /** Relative to the root of the repository. */
+  /** The workflow for pull requests, relative to the root of the repository. */
   readonly path: string;
+  readonly nightlyPath: string;
   /** The suffix of the workflow's names, such as `-billing`. Empty for the first service of a repository. */
   readonly suffix: string;
 }
 
 const FOLDER = ".github/workflows";
-const NAME = /^idemproof((?:-[a-z\d]+)*)\.ya?ml$/;
+const NAME = /^idemproof((?:-[a-z\d]+)*)(\.nightly)?\.ya?ml$/;
 /** GitHub limits the id of a job to 100 characters. */
 const SUFFIX_LENGTH_MAX = 60;
 
-/** Returns the workflow that runs the project's target file, or else the first free name. */
+/** Returns the workflows that run the project's target file, or else the first free name. */
 export function workflowFileOf(project: CiProject): WorkflowFile {
   const existing = orElse(() => readdirSync(join(project.root, FOLDER)), []).flatMap((name) => {
-    const suffix = NAME.exec(name)?.[1];
-    return suffix === undefined ? [] : { path: `${FOLDER}/${name}`, suffix };
+    const [, suffix, nightly] = NAME.exec(name) ?? [];
+    return suffix === undefined ? [] : { path: `${FOLDER}/${name}`, suffix, isNightly: nightly !== undefined };
   });
+  const filesOf = (suffix: string): WorkflowFile => {
+    const pathOf = (isNightly: boolean): string =>
+      existing.find((one) => one.suffix === suffix && one.isNightly === isNightly)?.path ??
+      `${FOLDER}/idemproof${suffix}${isNightly ? ".nightly" : ""}.yml`;
+    return { path: pathOf(false), nightlyPath: pathOf(true), suffix };
+  };
   const own = existing.find(({ path }) => runsTarget(path, project));
-  if (own) return own;
+  if (own) return filesOf(own.suffix);
   const isTaken = (suffix: string): boolean => existing.some((one) => one.suffix === suffix);
   let suffix = "";
   for (let count = 1; isTaken(suffix); count += 1) suffix = `-${serviceNameOf(project)}${count > 1 ? `-${count}` : ""}`;
-  return { path: `${FOLDER}/idemproof${suffix}.yml`, suffix };
+  return filesOf(suffix);
 }
 
 /** The path of a target file as an argument in a step. */

@@ -77,7 +77,7 @@ test(
     const { code, stderr } = await idemproof(["init", "--ci"], { directory });
     expect(code, stderr).toBe(0);
     expect(git("status", "--porcelain", "-uall")).toBe(
-      "?? .github/idemproof.tgz\n?? .github/workflows/idemproof.yml\n",
+      "?? .github/idemproof.tgz\n?? .github/workflows/idemproof.nightly.yml\n?? .github/workflows/idemproof.yml\n",
     );
 
     const folder = await temporaryFiles({});

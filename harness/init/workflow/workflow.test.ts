@@ -1,4 +1,4 @@
-import { execFileSync } from "node:child_process";
+import { execFileSync, spawnSync } from "node:child_process";
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { runInNewContext } from "node:vm";
@@ -7,10 +7,11 @@ import { parse } from "yaml";
 import { FIXTURES } from "../../dev/testing/released-files.ts";
 import { temporaryFiles } from "../../dev/testing/temporary-files.ts";
 import { CiProject } from "./ci-project.ts";
+import { jobNeeds } from "./job-needs.ts";
 import { packageSourceOf } from "./own-package.ts";
 import { planStep } from "./plan-step.ts";
 import type { Step } from "./step.ts";
-import { workflowText } from "./workflow.ts";
+import { gateWorkflow, nightlyWorkflow } from "./workflow.ts";
 import { workflowFileOf } from "./workflow-file.ts";
 
 type Files = Readonly<Record<string, string>>;
@@ -19,9 +20,14 @@ async function projectOf(files: Files, target = "start: {}", file = "target.yaml
   return new CiProject(await temporaryFiles({ ".git/HEAD": "", ...files }), file, target);
 }
 
-async function jobsOf(...given: Parameters<typeof projectOf>) {
+async function workflowsOf(...given: Parameters<typeof projectOf>) {
   const project = await projectOf(...given);
-  return parse(workflowText(project, packageSourceOf(project))).jobs;
+  return [gateWorkflow, nightlyWorkflow].map((textOf) => parse(textOf(project, packageSourceOf(project))));
+}
+
+async function jobsOf(...given: Parameters<typeof projectOf>) {
+  const [gate, nightly] = await workflowsOf(...given);
+  return { ...gate.jobs, ...nightly.jobs };
 }
 
 async function stepsOf(...given: Parameters<typeof projectOf>): Promise<readonly Step[]> {
@@ -40,18 +46,36 @@ test("a pull request gets its history, and the shell gets its base branch only i
   expect(commandsIn(steps).join()).not.toContain("${{");
 });
 
-test("a merge queue gets the required check against its base commit, and starts no shard", async () => {
-  const project = await projectOf({}, JOURNEYS);
-  const { on, jobs } = parse(workflowText(project, packageSourceOf(project)));
-  const startedBy = (event: string) =>
-    ["idemproof", "plan"].filter((job) => runInNewContext(jobs[job].if, { github: { event_name: event } }));
-  expect(Object.fromEntries(Object.keys(on).map((event) => [event, startedBy(event)]))).toEqual({
-    pull_request: ["idemproof"],
-    merge_group: ["idemproof"],
-    schedule: ["plan"],
-    workflow_dispatch: ["idemproof", "plan"],
-  });
-  expect(JSON.stringify(jobs.idemproof)).toContain('"IDEMPROOF_BASE":"${{ github.event.merge_group.base_sha || ');
+test("a merge queue gets the required check against its base commit, and the gate has no schedule", async () => {
+  const [gate, nightly] = await workflowsOf({}, JOURNEYS);
+  expect(Object.keys(gate.on)).toEqual(["pull_request", "merge_group", "workflow_dispatch"]);
+  expect(Object.keys(nightly.on)).toEqual(["schedule", "workflow_dispatch"]);
+  expect(Object.keys(gate.jobs)).toEqual(["idemproof"]);
+  expect(gate.jobs.idemproof.if).toBeUndefined();
+  expect(JSON.stringify(gate.jobs)).toContain('"IDEMPROOF_BASE":"${{ github.event.merge_group.base_sha || ');
+});
+
+/** Evaluates the expressions in a text. They use only the operators that JavaScript has too. */
+const filled = (text: string, context: object): string =>
+  text.replaceAll(/\$\{\{(.*?)\}\}/g, (_, code: string) => String(runInNewContext(code, context)));
+
+test("only a later run of the same pull request cancels a run", async () => {
+  const [{ concurrency }, nightly] = await workflowsOf({}, JOURNEYS);
+  const groupOf = (event_name: string, ref: string, run_id: number) =>
+    filled(concurrency.group, { github: { event_name, ref, run_id } });
+  expect(concurrency["cancel-in-progress"]).toBe(true);
+  expect(groupOf("pull_request", "a", 1)).toBe(groupOf("pull_request", "a", 2));
+  expect(groupOf("pull_request", "a", 1)).not.toBe(groupOf("pull_request", "b", 2));
+  for (const event of ["merge_group", "workflow_dispatch"])
+    expect(groupOf(event, "a", 1)).not.toBe(groupOf(event, "a", 2));
+  expect(nightly.concurrency).toBeUndefined();
+});
+
+test("a nightly workflow keeps its name for its service after the other file is deleted", async () => {
+  const nightly = nightlyWorkflow(await projectOf({}, JOURNEYS), { kind: "tarball" });
+  const root = await temporaryFiles({ ".git/HEAD": "", ".github/workflows/idemproof.nightly.yml": nightly });
+  expect(addedWorkflow(root, "web", "target.yaml")).toContain("idemproof-web:");
+  expect(addedWorkflow(root, "", "target.yaml")).toContain("  idemproof:");
 });
 
 /** Writes the workflow for a target file unless it has one, as `init --ci` does in `folder`. Returns its text. */
@@ -59,7 +83,7 @@ function addedWorkflow(root: string, folder: string, file: string): string {
   const project = new CiProject(join(root, folder), file, JOURNEYS);
   const path = join(root, workflowFileOf(project).path);
   mkdirSync(dirname(path), { recursive: true });
-  if (!existsSync(path)) writeFileSync(path, workflowText(project, packageSourceOf(project)));
+  if (!existsSync(path)) writeFileSync(path, gateWorkflow(project, packageSourceOf(project)));
   return readFileSync(path, "utf8");
 }
 
@@ -76,11 +100,14 @@ test("each target file of a repository gets one workflow, from whichever folder 
   for (const [folder, file, check] of services) {
     const text = addedWorkflow(root, folder, file);
     expect(Object.keys(parse(text).jobs)[0]).toBe(check);
-    expect(text).toContain(`hashFiles('.github/workflows/${check}.yml')`);
+    expect(text).toContain(`hashFiles('.github/workflows/${check}.yml', '.github/workflows/${check}.nightly.yml')`);
     expect(text).toContain(`restore-keys: ${check}-\${{ runner.os }}-`);
     expect(addedWorkflow(root, "", join(folder, file))).toBe(text);
   }
-  const jobs = services.flatMap(([folder, file]) => Object.keys(parse(addedWorkflow(root, folder, file)).jobs));
+  const jobs = services.flatMap(([folder, file]) => {
+    const nightly = nightlyWorkflow(new CiProject(join(root, folder), file, JOURNEYS), { kind: "tarball" });
+    return [addedWorkflow(root, folder, file), nightly].flatMap((text) => Object.keys(parse(text).jobs));
+  });
   expect(new Set(jobs).size).toBe(4 * services.length);
 });
 
@@ -178,8 +205,9 @@ test("neither GitHub nor the shell evaluates the name of the target file", async
   expect(commands.at(-1)).toContain("run './-${{ '${{' }} secrets.A }} $(id).yaml' --quick");
 });
 
-test("a migration that gets a secret stays out of the cache", async () => {
-  const cached = async (target: string) => JSON.stringify(await stepsOf({}, target)).includes("idemproof/migrations");
+test.each(["migrations", "bases"])("the %s of a service that gets a secret stay out of the cache", async (folder) => {
+  const cached = async (target: string) => JSON.stringify(await stepsOf({}, target)).includes(`idemproof/${folder}`);
+  expect(await cached('start: { env: { PATH: "bin:${env:PATH}" } }')).toBe(true);
   expect(await cached('start: { env: { A: "${env:TOKEN}" } }')).toBe(false);
   expect(await cached('start: {}\ncallers: { a: { headers: { a: "${env:TOKEN}" } } }')).toBe(true);
 });
@@ -233,3 +261,73 @@ test.each<[string, Files, string, string]>([
     expect(lines[lines.indexOf(install) - 1]?.slice(-setup.length)).toBe(setup);
   },
 );
+
+test.each<[Files, string, string]>([
+  [{ "package.json": "{}", "pnpm-lock.yaml": "" }, "start: {}", "pnpm/store"],
+  [{ "requirements.txt": "" }, "start: {}", ".cache/pip"],
+  [{}, "start: { install: uv sync }", ".cache/uv"],
+])("with %j and `%s`, the gate restores %s from the night before it installs", async (files, target, folder) => {
+  const { idemproof, shard } = await jobsOf(files, target);
+  const [, restore] = idemproof.steps;
+  expect(restore.with.path).toContain(folder);
+  expect(restore.with.path).not.toContain("yarn");
+  expect(shard.steps[1]).toEqual(restore);
+});
+
+test("packages are saved before the run only if `start` gets a secret", async () => {
+  const isSavedFirst = async (target: string) => {
+    const steps = await stepsOf({}, target);
+    const at = steps.findIndex(({ name }) => name === "Run Idemproof");
+    return steps.slice(0, at).some(({ uses }) => uses?.includes("cache/save"));
+  };
+  expect(await isSavedFirst('start: { env: { A: "${env:NPM_TOKEN}" } }')).toBe(true);
+  expect(await isSavedFirst("start: {}")).toBe(false);
+});
+
+test.each([
+  ["pnpm-lock.yaml", 'npm install --prefix "$RUNNER_TEMP/idemproof"', "${{ runner.temp }}/idemproof/node_modules"],
+  ["package-lock.json", "npm install --no-save", undefined],
+])("a compose project with %s gets testcontainers by `%s`", async (lock, command, path) => {
+  const steps = await stepsOf({ ...listing("1.0.0"), [lock]: "" }, "start: { compose: {} }");
+  expect(commandsIn(steps).find((one) => one.includes("testcontainers"))).toContain(command);
+  expect(steps.find(({ name }) => name === "Run Idemproof")?.env?.["NODE_PATH"]).toBe(path);
+});
+
+const WITH_SECRETS = `start: { env: { PATH: "bin:\${env:PATH}", HOOK: "\${env:GITHUB_HOOK}" } }
+journeys: { a: { file: a.journey.yaml } }`;
+const SAVED = { "a.journey.yaml": 'steps: [{ request: { headers: { a: "${env:TOKEN}" } } }]' };
+
+test("the run gets the secrets of the target file and its journeys, and keeps the variables of the runner", async () => {
+  const { env } = (await stepsOf(SAVED, WITH_SECRETS)).find(({ name }) => name === "Run Idemproof") ?? {};
+  expect(env).toMatchObject({ TOKEN: "${{ secrets.TOKEN }}", GITHUB_HOOK: "${{ secrets.IDEMPROOF_GITHUB_HOOK }}" });
+  expect(env).not.toHaveProperty("PATH");
+  expect(jobNeeds(await projectOf(SAVED, WITH_SECRETS)).join("\n")).toMatch(
+    /on GitHub: IDEMPROOF_GITHUB_HOOK, TOKEN\n.*Dependabot.*fork/,
+  );
+});
+
+test("a job that lacks a secret fails at once, and names it", async () => {
+  const [, { run = "", env = {} } = {}] = await stepsOf(SAVED, WITH_SECRETS);
+  const checked = (secrets: object) =>
+    spawnSync("sh", ["-ec", run], {
+      env: { ...process.env, MISSING: filled(env["MISSING"] ?? "", { secrets }) },
+      encoding: "utf8",
+    });
+  expect(checked({ TOKEN: "a", IDEMPROOF_GITHUB_HOOK: "b" })).toMatchObject({ status: 0, stdout: "" });
+  expect(checked({ IDEMPROOF_GITHUB_HOOK: "b" })).toMatchObject({
+    status: 1,
+    stdout: expect.stringMatching(/^::error::This job lacks these secrets: TOKEN\. .*fork/),
+  });
+});
+
+test.each([
+  ['{ forward: "http://127.0.0.1:4010" }', "{}", /would lack the mock bank.*4010/],
+  ['{ forward: "http://127.0.0.1:4010" }', '{ env: { A: "http://127.0.0.1:4010" } }', /would lack the mock bank/],
+  ['{ forward: "http://127.0.0.1:4010" }', "{ beside: { bank: prism mock -p 4010 } }", /^$/],
+  ['{ forward: "http://127.0.0.1:${sharedPort.bank}" }', '{ env: { BANK_PORT: "${sharedPort.bank}" } }', /^$/],
+  ['{ forward: "https://me:hidden@bank.example.com" }', "{}", /^(?!.*hidden).*--allow-host bank.example.com/],
+  ["{ openapi: ../bank/openapi.yaml }", "{}", /would lack ..\/bank\/openapi.yaml/],
+  ["{ openapi: bank.yaml }", "{}", /^$/],
+])("the mock %s with the start %s gets the note %s", async (mock, start, note) => {
+  expect(jobNeeds(await projectOf({}, `start: ${start}\ndependencies: { bank: ${mock} }`)).join()).toMatch(note);
+});

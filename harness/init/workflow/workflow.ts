@@ -1,18 +1,20 @@
-/** Generates the GitHub Actions workflow: a quick run of what a pull request has changed, and a full run each night. */
+/**
+ * Generates the workflows for GitHub Actions: a quick run of what a pull request has changed, and a full run each night.
+ * They are two files, because GitHub disables a whole workflow with a schedule after 60 quiet days.
+ */
 
 import { join } from "node:path";
 import { stringify } from "yaml";
-import { valueIn } from "../../target-file/file-value.ts";
-import { unsetVariables } from "../summary.ts";
+import { withCaches } from "./cache-steps.ts";
 import { CHECKOUT, checkoutStep } from "./checkout-step.ts";
 import type { CiProject } from "./ci-project.ts";
 import type { PackageSource } from "./own-package.ts";
 import { planStep } from "./plan-step.ts";
-import { installedCommand, mergeSetup, runSetup } from "./setup-steps.ts";
+import { secretSteps, secretVariables } from "./secrets.ts";
+import { installedCommand, mergeSetup, runSetup, setupVariables } from "./setup-steps.ts";
 import { type Step, verbatim } from "./step.ts";
 import { targetArgument, type WorkflowFile, workflowFileOf } from "./workflow-file.ts";
 
-const CACHE = "~/.cache/idemproof";
 /** The cron schedule of the nightly run. It avoids minute 0, when GitHub may delay or drop scheduled runs. */
 const NIGHTLY = "17 2 * * *";
 /** The time budgets of the runs. They stay below six hours, after which GitHub ends any job. */
@@ -23,21 +25,39 @@ const OVERHEAD_MINUTES = 30;
 const BASE =
   "${{ github.event.merge_group.base_sha || format('origin/{0}', github.base_ref || github.event.repository.default_branch) }}";
 
-export function workflowText(project: CiProject, source: PackageSource): string {
+export function gateWorkflow(project: CiProject, source: PackageSource): string {
   const file = workflowFileOf(project);
   const { suffix } = file;
-  const workflow = {
+  return textOf({
     name: `Idemproof${suffix.replace("-", " ")}`,
-    on: { pull_request: null, merge_group: null, schedule: [{ cron: NIGHTLY }], workflow_dispatch: null },
+    on: { pull_request: null, merge_group: null, workflow_dispatch: null },
     permissions: { contents: "read" },
+    // A push cancels the earlier run of its pull request. Any other run is alone in its group.
+    concurrency: {
+      group: `idemproof${suffix}-\${{ github.event_name == 'pull_request' && github.ref || github.run_id }}`,
+      "cancel-in-progress": true,
+    },
     // Branch protection knows a check only by the name of its job, so job names must differ between workflows.
+    jobs: { [`idemproof${suffix}`]: pullRequestJob(project, source, file) },
+  });
+}
+
+export function nightlyWorkflow(project: CiProject, source: PackageSource): string {
+  const file = workflowFileOf(project);
+  const { suffix } = file;
+  return textOf({
+    name: `Idemproof${suffix.replace("-", " ")} (nightly)`,
+    on: { schedule: [{ cron: NIGHTLY }], workflow_dispatch: null },
+    permissions: { contents: "read" },
     jobs: {
-      [`idemproof${suffix}`]: pullRequestJob(project, source, file),
       [`plan${suffix}`]: planJob(project),
       [`shard${suffix}`]: shardJob(project, source, file),
       [`nightly${suffix}`]: mergeJob(project, source, file),
     },
-  };
+  });
+}
+
+function textOf(workflow: object): string {
   return stringify(workflow, { lineWidth: 0, nullStr: "", aliasDuplicateObjects: false });
 }
 
@@ -50,14 +70,17 @@ function pullRequestJob(project: CiProject, source: PackageSource, file: Workflo
   const flags = `--quick${selects ? ' --against "$IDEMPROOF_BASE"' : ""} --budget ${minutes}m`;
   const run = runStep(project, source, file, flags, selects ? base : {});
   return {
-    // Run this job for a manually started workflow too, because GitHub counts a skipped required check as passed.
-    if: "github.event_name != 'schedule'",
+    // This job has no condition, because GitHub counts a skipped required check as passed.
     ...runnerOf(project, minutes),
     steps: [
       checkoutStep(project, selects ? { "fetch-depth": 0 } : {}),
-      ...runSetup(project, source),
+      ...secretSteps(project),
       // Save no cache in a merge queue, because later runs cannot read the cache of its temporary branch.
-      ...withCache(project, file, run, "github.event_name != 'merge_group'"),
+      ...withCaches(project, file, {
+        setup: runSetup(project, source),
+        run,
+        savesIf: "github.event_name != 'merge_group'",
+      }),
       uploadStep(project, "idemproof", "reports"),
     ],
   };
@@ -65,7 +88,6 @@ function pullRequestJob(project: CiProject, source: PackageSource, file: Workflo
 
 function planJob(project: CiProject) {
   return {
-    if: "github.event_name == 'schedule' || github.event_name == 'workflow_dispatch'",
     ...runnerOf(project, 0),
     outputs: { shards: "${{ steps.plan.outputs.shards }}" },
     steps: [{ uses: CHECKOUT }, planStep(project)],
@@ -85,8 +107,8 @@ function shardJob(project: CiProject, source: PackageSource, file: WorkflowFile)
     strategy: { "fail-fast": false, matrix: { shard: `\${{ fromJSON(needs.plan${file.suffix}.outputs.shards) }}` } },
     steps: [
       checkoutStep(project),
-      ...runSetup(project, source),
-      ...withCache(project, file, run, "matrix.shard == 1"),
+      ...secretSteps(project),
+      ...withCaches(project, file, { setup: runSetup(project, source), run, savesIf: "matrix.shard == 1" }),
       // Put the attempt number into the artifact's name. After "Re-run failed jobs", the merge job then gets the
       // results of both attempts.
       uploadStep(project, "idemproof-shard-${{ matrix.shard }}-${{ github.run_attempt }}", "reports/latest"),
@@ -123,50 +145,22 @@ function runnerOf({ folder }: CiProject, budgetMinutes: number) {
 function runStep(
   project: CiProject,
   source: PackageSource,
-  { path }: WorkflowFile,
+  { path, nightlyPath }: WorkflowFile,
   flags: string,
   env: Step["env"],
 ): Step {
-  const { file, text } = project;
-  const secrets = unsetVariables(text, {}).map((name) => [name, `\${{ secrets.${name} }}`]);
   return {
     name: "Run Idemproof",
-    run: `${installedCommand(project, source)} run ${targetArgument(file)} ${flags}`,
-    env: { ...env, IDEMPROOF_CACHE_SCOPE: `\${{ hashFiles('${path}') }}`, ...Object.fromEntries(secrets) },
+    run: `${installedCommand(project, source)} run ${targetArgument(project.file)} ${flags}`,
+    env: {
+      ...env,
+      IDEMPROOF_CACHE_SCOPE: `\${{ hashFiles('${path}', '${nightlyPath}') }}`,
+      ...setupVariables(project, source),
+      ...secretVariables(project),
+    },
   };
 }
 
 function uploadStep({ folder }: CiProject, name: string, path: string): Step {
   return { if: "always()", uses: "actions/upload-artifact@v7", with: { name, path: verbatim(join(folder, path)) } };
-}
-
-function withCache(project: CiProject, { suffix }: WorkflowFile, step: Step, savesIf: string): readonly Step[] {
-  // Give each service its own cache keys. Otherwise it could restore a cache with only another service's migration.
-  const prefix = `idemproof${suffix}-\${{ runner.os }}-`;
-  const cache = cacheOf(project, prefix);
-  return [
-    { uses: "actions/cache/restore@v5", with: { ...cache, "restore-keys": prefix } },
-    step,
-    { if: `\${{ !cancelled() && ${savesIf} }}`, uses: "actions/cache/save@v5", with: cache },
-  ];
-}
-
-/**
- * Whether the target file's `start` section uses `${env:…}` variables, which may be secrets. Migrations must then not
- * be cached: their results may contain the secrets, and the workflow of any pull request can read the cache.
- */
-export function startsWithSecrets({ target }: CiProject): boolean {
-  return unsetVariables(JSON.stringify(valueIn(target, ["start"]) ?? ""), {}).length > 0;
-}
-
-/**
- * Returns the paths and the key of the cache. GitHub cannot update a cache entry, so each run saves under a new key.
- * The key needs no file hash, because Idemproof itself checks whether a cached result is still valid.
- */
-function cacheOf(project: CiProject, prefix: string) {
-  const folders = ["toxiproxy-*", "postgres", ...(startsWithSecrets(project) ? [] : ["migrations"])];
-  return {
-    path: folders.map((name) => `${CACHE}/${name}`).join("\n"),
-    key: `${prefix}\${{ github.job }}-\${{ github.run_id }}-\${{ github.run_attempt }}`,
-  };
 }

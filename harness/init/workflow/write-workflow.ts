@@ -1,40 +1,44 @@
 /**
- * Writes the CI workflow, and a tarball of Idemproof if CI cannot get it elsewhere. Returns notes on what the user must
+ * Writes the CI workflows, and a tarball of Idemproof if CI cannot get it elsewhere. Returns notes on what the user must
  * still do.
  */
 
 import { spawnSync } from "node:child_process";
+import { existsSync } from "node:fs";
 import { join, relative } from "node:path";
 import { replaceFiles } from "../../core/replace-files.ts";
 import { shellWord } from "../../core/shell-word.ts";
 import { TOOL_LIMIT } from "../../service/machine/program.ts";
-import { unsetVariables } from "../summary.ts";
 import { hasSubmodules } from "./checkout-step.ts";
 import type { CiProject } from "./ci-project.ts";
+import { jobNeeds } from "./job-needs.ts";
 import { type PackageSource, packageSourceOf, packOwnPackage, TARBALL } from "./own-package.ts";
-import { startsWithSecrets, workflowText } from "./workflow.ts";
+import { gateWorkflow, nightlyWorkflow } from "./workflow.ts";
 import { workflowFileOf } from "./workflow-file.ts";
 
-/** The workflow's path, relative to the working directory. */
+/** The path of the workflow for pull requests, relative to the working directory. */
 export function workflowPath(project: CiProject): string {
   return relative(".", join(project.root, workflowFileOf(project).path));
 }
 
-/** Resolves to notes for the user. Throws if the workflow exists. */
+/** Resolves to notes for the user. Throws if the workflow for pull requests exists. */
 export async function writeWorkflow(project: CiProject): Promise<readonly string[]> {
   const [path, source] = [workflowPath(project), packageSourceOf(project)];
-  const { suffix } = workflowFileOf(project);
+  const { suffix, nightlyPath } = workflowFileOf(project);
+  const nightly = relative(".", join(project.root, nightlyPath));
+  const hasNightly = existsSync(nightly);
   const ofSource = await provide(source, project);
-  replaceFiles([{ path, content: workflowText(project, source), mustBeNew: true }]);
-  const secrets = unsetVariables(project.text, {});
+  replaceFiles([
+    { path, content: gateWorkflow(project, source), mustBeNew: true },
+    ...(hasNightly ? [] : [{ path: nightly, content: nightlyWorkflow(project, source), mustBeNew: true }]),
+  ]);
   return [
     `wrote ${path}`,
+    hasNightly ? `${nightly} exists, and is not replaced: delete both files to get new ones` : `wrote ${nightly}`,
     ...(suffix ? [`this service has its own check: require idemproof${suffix} in your branch protection too`] : []),
     ...ofSource,
     ...(hasSubmodules(project) ? ["if a submodule is private, give actions/checkout a `token` that can read it"] : []),
-    ...(secrets.length > 0 ? [`add these secrets to the repository on GitHub: ${secrets.join(", ")}`] : []),
-    ...(startsWithSecrets(project) ? ["the workflow does not cache the migration, because `start` gets a secret"] : []),
-    ...(/\bmongod\b/.test(project.values) ? ["GitHub's runners have no mongod: add a step that installs it"] : []),
+    ...jobNeeds(project),
   ];
 }
 
