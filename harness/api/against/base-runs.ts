@@ -1,11 +1,11 @@
 /** Plays the trials of the branch on the merge base. */
 import { join } from "node:path";
 import { asFailure } from "../../core/fail.ts";
+import { warn } from "../../core/warning.ts";
 import type { Scenario } from "../../model/run/scenario.ts";
 import { redacted, secretsOf } from "../../model/target/secrets.ts";
 import type { DescribedTarget } from "../../model/target/target.ts";
 import { reportOf } from "../reports/run-report.ts";
-import { saveReports } from "../reports/save-reports.ts";
 import { shownPath } from "../reports/shown-path.ts";
 import { type RunOptions, run } from "../run/engine.ts";
 import { ONLY_PROGRESS } from "../run/only-progress.ts";
@@ -18,6 +18,7 @@ import type { Judged } from "./base-work.ts";
 export class BaseRuns implements AsyncDisposable {
   readonly service: BaseService;
   readonly #part: TargetPart;
+  readonly #commit: string;
   readonly #options: RunOptions;
 
   /** `options` are those of the branch. */
@@ -25,12 +26,19 @@ export class BaseRuns implements AsyncDisposable {
     const logs = join(options.directory, "logs", "base");
     const progress = prefixed("base: ", options.progress);
     this.#part = part;
+    this.#commit = commit;
     this.#options = { ...options, directory: logs, progress };
     this.service = new BaseService(part, commit, { logs, signal: options.signal, onStep: progress.step });
   }
 
+  /** Notes for the report on how the base ran. */
+  get notes(): readonly string[] {
+    return this.service.notes;
+  }
+
   /** Returns the reason if the base has no result. */
   play(scenarios: readonly Scenario[], branch: Judged): Promise<Judged | string> {
+    if (!this.#options.signal.aborted) warn(`starting the merge base ${this.#commit.slice(0, 8)}, to see what is old`);
     return this.service
       .run((target) => runBase(target, scenarios, branch, this.#options))
       .catch((error: unknown) => whyNotStarted(error, this.#part.target, this.#options));
@@ -52,9 +60,8 @@ async function runBase(
     ...options,
     watch: ONLY_PROGRESS,
   });
-  const report = reportOf(judgement);
-  await saveReports(report, judgement, options.directory);
-  return { judgement, report };
+  // Write no reports, because a CI server would collect a second junit.xml with the old failures.
+  return { judgement, report: reportOf(judgement) };
 }
 
 function whyNotStarted(error: unknown, { file }: DescribedTarget, { signal, directory }: RunOptions): string {
