@@ -2,35 +2,43 @@
  * A folder of our own with the files of the merge base. It begins as a copy of the user's project, so it has the
  * installed packages. Git only reads the user's repository: the checkout uses an index in this folder.
  */
-import { existsSync, lstatSync, mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
-import { basename, dirname, join } from "node:path";
+import { existsSync, lstatSync, mkdirSync, readFileSync, rmdirSync, rmSync, writeFileSync } from "node:fs";
+import { basename, dirname, join, relative } from "node:path";
 import { Failure } from "../../core/fail.ts";
 import { orElse } from "../../core/or-else.ts";
 import { git } from "../../journeys/changes/git.ts";
 import type { GitChanges } from "../../journeys/changes/git-changes.ts";
 import type { Target } from "../../model/target/target.ts";
+import { entriesOf, projectText } from "../../service/machine/files.ts";
 import type { Reaper } from "../../service/process/reaper.ts";
 import { serviceDirectory } from "../../service/sandbox/copy-extent.ts";
-import { isWithin, pathFrom, withoutLinks } from "../../service/sandbox/paths.ts";
+import { factsOf, isWithin, pathFrom, withoutLinks, withParents } from "../../service/sandbox/paths.ts";
 import { copyProject, type ProjectCopy } from "../../service/sandbox/project-copy.ts";
 import type { ServerOptions } from "../../service/server-options.ts";
+import { isSetting, settingsIn } from "./ignored-settings.ts";
 
-/** Git-ignored files that the base keeps, besides tests. Others are removed: they may be the branch's build output. */
-const SETTINGS = /(^|\/)\.(env|npmrc)[^/]*$|\.(json|ya?ml|toml|ini|cfg|conf|env|properties|pem|key|crt|py)$/;
 const PACKAGE_FOLDERS = ["node_modules", ".yarn", "vendor"];
-/** Turns off the Git settings that would make the checkout write into the user's repository, or skip files. */
-const PLAIN_INDEX = ["core.splitIndex", "core.fsmonitor", "core.sparseCheckout"].flatMap((one) => [
-  "-c",
-  `${one}=false`,
-]);
+/**
+ * Turns off the Git settings that would make the checkout write into the user's repository, skip files, or stop at an
+ * object that LFS cannot download.
+ */
+const PLAIN_CHECKOUT = ["core.splitIndex", "core.fsmonitor", "core.sparseCheckout", "filter.lfs.required"].flatMap(
+  (one) => ["-c", `${one}=false`],
+);
+const LFS_POINTER = "version https://git-lfs.github.com/spec/";
 
 export class BaseFolder {
   readonly copy: ProjectCopy;
   /** The root of the repository in this folder. */
   readonly root: string;
+  /** The changed files that hold a pointer of LFS in place of their content. */
+  readonly pointers: string[] = [];
   readonly #changes: GitChanges;
+  /** The folders that the run needs, even if the base has no file in them. */
+  readonly #needed: readonly string[];
 
   private constructor(copy: ProjectCopy, changes: GitChanges) {
+    this.#needed = [copy.directory, copy.targetDirectory, changes.root].map((path) => copy.base + path);
     this.copy = copy;
     this.root = copy.base + changes.root;
     this.#changes = changes;
@@ -55,22 +63,30 @@ export class BaseFolder {
   /** Gives these files the content of the merge base, and removes those that it lacks. */
   restore(files: readonly string[]): void {
     const { base, root } = this.#changes;
-    const inIndex = (words: readonly string[], input?: string): string =>
-      this.#git([...PLAIN_INDEX, ...words], {
+    // Latin-1 keeps the bytes of a name that is not UTF-8.
+    const inIndex = (words: readonly string[], input = ""): string =>
+      this.#git([...PLAIN_CHECKOUT, ...words], {
         env: { GIT_INDEX_FILE: `${this.copy.base}/idemproof-base.index` },
-        input,
+        input: Buffer.from(input, "latin1"),
+        encoding: "latin1",
       });
     inIndex(["read-tree", base]);
-    const modes = new Map(
-      inIndex(["ls-files", "-z", "--stage"])
-        .split("\0")
-        .map((line) => [line.slice(line.indexOf("\t") + 1), line.split(" ", 1)[0]]),
-    );
-    const submodule = files.find((file) => modes.get(file) === "160000");
-    if (submodule) throw new Failure("unavailable", `the submodule ${submodule} has changed`);
+    const wanted = new Set(files);
+    const entries = inIndex(["ls-files", "-z", "--stage"])
+      .split("\0")
+      .flatMap((line) => {
+        const bytes = line.slice(line.indexOf("\t") + 1);
+        const file = Buffer.from(bytes, "latin1").toString();
+        return wanted.has(file) ? { file, bytes, isSubmodule: line.startsWith("160000") } : [];
+      });
+    const submodule = entries.find(({ isSubmodule }) => isSubmodule);
+    if (submodule) throw new Failure("unavailable", `the submodule ${submodule.file} has changed`);
     for (const file of files) this.remove(file);
-    const present = files.filter((file) => modes.has(file));
-    inIndex(["checkout-index", "-z", "--stdin", "--force", `--prefix=${this.root}/`], present.join("\0"));
+    for (const file of files) this.#removeEmptyParents(file);
+    const names = entries.map(({ bytes }) => bytes).join("\0");
+    inIndex(["checkout-index", "-z", "--stdin", "--force", `--prefix=${this.root}/`], names);
+    const present = entries.map(({ file }) => file);
+    this.pointers.push(...present.filter((file) => projectText(join(this.root, file)).startsWith(LFS_POINTER)));
     for (const file of present.filter((one) => basename(one) === "package.json"))
       addScripts(join(this.root, file), join(root, file));
   }
@@ -81,7 +97,25 @@ export class BaseFolder {
     if (isWithin(withoutLinks(dirname(own)), [this.copy.base])) rmSync(own, { recursive: true, force: true });
   }
 
-  #empty(folder: string): void {
+  /** Git removes a folder with its last file. Some tools refuse an empty one, as Prisma does among its migrations. */
+  #removeEmptyParents(file: string): void {
+    for (const folder of withParents(dirname(join(this.root, file)))) {
+      if (this.#needed.includes(folder) || withoutLinks(folder) !== folder || entriesOf(folder).length > 0) return;
+      if (factsOf(folder)?.isDirectory()) rmdirSync(folder);
+    }
+  }
+
+  /** Removes all that is in a folder, except for the files `kept`. */
+  #empty(folder: string, kept: readonly string[] = []): void {
+    if (kept.length > 0) {
+      for (const entry of entriesOf(join(this.root, folder))) {
+        const path = join(folder, entry.name);
+        const inside = kept.filter((file) => isWithin(file, [path]));
+        if (inside.length === 0) this.remove(path);
+        else if (entry.isDirectory()) this.#empty(path, inside);
+      }
+      return;
+    }
     this.remove(folder);
     mkdirSync(join(this.root, folder), { recursive: true });
   }
@@ -89,12 +123,21 @@ export class BaseFolder {
   /** Removes Git-ignored files. Keeps packages, settings, the linked paths `links`, and files named in `ofTests`. */
   #removeBuildResults(links: readonly string[], ofTests: readonly string[]): void {
     const ignored = this.#git(["ls-files", "-z", "--others", "--ignored", "--exclude-standard", "--directory"]);
-    for (const entry of ignored.split("\0").filter(Boolean)) {
+    const entries = ignored.split("\0").filter(Boolean);
+    // Git lists a folder that has only ignored files, and then those files too, unless it ignores the folder itself.
+    const isOpened = (entry: string, at: number): boolean =>
+      entry.endsWith("/") && !!entries[at + 1]?.startsWith(entry);
+    for (const entry of entries.filter((one, at) => !isOpened(one, at))) {
       const path = entry.replace(/\/$/, "");
       const original = join(this.#changes.root, path);
       if (isPackageFolder(original) || isWithin(original, links)) continue;
-      if (path !== entry) this.#empty(path);
-      else if (!SETTINGS.test(path) && !ofTests.includes(basename(path))) this.remove(path);
+      const own = join(this.root, path);
+      if (path !== entry)
+        this.#empty(
+          path,
+          settingsIn(own, this.#changes).map((file) => relative(this.root, file)),
+        );
+      else if (!isSetting(own, this.#changes) && !ofTests.includes(basename(path))) this.remove(path);
     }
   }
 

@@ -42,3 +42,21 @@ test("each changed file has its old text, and a huge one is not read", () => {
 test("a refusal names the flag that the user has typed", () => {
   expect(() => changesSince("next", repository(), "--against")).toThrow("--against: found no branch");
 });
+
+test.each(["--assume-unchanged", "--skip-worktree"])("an edit counts although its file is marked %s", (mark) => {
+  const root = repository();
+  git(root, ["update-index", mark, "api/a.js", "api/b.js"]);
+  expect(changesSince("main", root).changed).toEqual(["api/a.js"]);
+});
+
+test("a partial clone fetches only the files that have changed", () => {
+  const origin = repository();
+  git(origin, ["config", "uploadpack.allowFilter", "true"]);
+  git(origin, "-c user.name=a -c user.email=a@example.com commit -am second".split(" "));
+  git(origin, ["clone", "--filter=blob:none", "--sparse", `file://${origin}`, "clone"]);
+  const root = join(origin, "clone");
+  const { changed, oldTextOf } = changesSince("HEAD~", root);
+  expect([changed, oldTextOf("api/a.js")]).toEqual([["api/a.js"], "// é a.js\n"]);
+  const missing = git(root, ["rev-list", "--objects", "--missing=print", "HEAD"]).stdout.match(/^\?.*/gm);
+  expect(missing).toEqual([`?${git(root, ["rev-parse", "HEAD:api/b.js"]).stdout.trim()}`]);
+});

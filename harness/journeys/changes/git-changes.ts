@@ -1,5 +1,5 @@
 /** Asks Git which files differ from the merge base. Uncommitted and untracked files count too. */
-import { readFileSync, statSync } from "node:fs";
+import { existsSync, readFileSync, statSync } from "node:fs";
 import { join } from "node:path";
 import { Failure } from "../../core/fail.ts";
 import { orElse } from "../../core/or-else.ts";
@@ -61,8 +61,11 @@ export function changesSince(ref: string, directory: string, flag = "--since"): 
   const options = ["-z", "--no-renames", "--ignore-submodules=untracked"];
   const committed = list("diff-tree", "-r", "--name-only", ...options, base, "HEAD", "--");
   const uncommitted = list("status", "--porcelain", "--untracked-files=no", ...options).map((one) => one.slice(3));
-  const changed = [...new Set([...committed, ...uncommitted, ...untracked])].sort();
-  const oldTexts = textsIn(list("ls-tree", "-r", "-l", "-z", base), new Set(changed), root);
+  const hidden = hiddenEditsIn(list("ls-files", "-z", "-v", "--stage"), root);
+  const changed = [...new Set([...committed, ...uncommitted, ...hidden, ...untracked])].sort();
+  // A partial clone fetches the files of a diff together. `cat-file` would fetch them one by one.
+  git(root, ["diff-tree", "-r", "--shortstat", "--no-renames", base, "HEAD", "--"]);
+  const oldTexts = textsIn(list("ls-tree", "-r", "-z", base), new Set(changed), root);
   const textAt = (path: string) => (statSync(path).size > TEXT_BYTES_MAX ? UNREADABLE : readFileSync(path, "utf8"));
   return {
     root,
@@ -74,17 +77,40 @@ export function changesSince(ref: string, directory: string, flag = "--since"): 
   };
 }
 
-/** Reads the wanted files of a commit with one Git process. `tree` has the lines of `git ls-tree -l`. */
+/**
+ * Finds the edits that `git status` skips, because their files are marked `--assume-unchanged` or `--skip-worktree`.
+ * `index` has the lines of `git ls-files -v --stage`.
+ */
+function hiddenEditsIn(index: readonly string[], root: string): readonly string[] {
+  const marked = index.flatMap((line) => {
+    const [, mark, id, file] = /^([hsS]) 100\d+ (\w+) 0\t(.*)$/s.exec(line) ?? [];
+    return file === undefined ? [] : { mark, id, file, isPresent: existsSync(join(root, file)) };
+  });
+  const present = marked.filter(({ isPresent }) => isPresent);
+  const input = present.map(({ file }) => `"${file.replace(/["\\]/g, "\\$&").replaceAll("\n", "\\n")}"\n`).join("");
+  const ids = input === "" ? [] : git(root, ["hash-object", "--stdin-paths"], { input }).stdout.split("\n");
+  // A sparse checkout marks the files that it leaves out with `--skip-worktree`.
+  const removed = marked.filter(({ mark, isPresent }) => mark === "h" && !isPresent);
+  return [...present.filter(({ id }, at) => id !== ids[at]), ...removed].map(({ file }) => file);
+}
+
+/**
+ * Reads the wanted files of a commit. `tree` has the lines of `git ls-tree`. They have no sizes, because a partial clone
+ * would fetch each file for its size.
+ */
 function textsIn(tree: readonly string[], wanted: ReadonlySet<string>, root: string): ReadonlyMap<string, string> {
   const blobs = tree.flatMap((line) => {
-    const [, id, size, file = ""] = /^\d+ blob (\w+) +(\d+)\t(.*)$/s.exec(line) ?? [];
-    return wanted.has(file) ? { id, size: Number(size), file } : [];
+    const [, id, file = ""] = /^\d+ blob (\w+)\t(.*)$/s.exec(line) ?? [];
+    return wanted.has(file) ? { id, file } : [];
   });
+  const idsOf = (some: typeof blobs): string => some.map(({ id }) => `${id}\n`).join("");
+  const sizes = git(root, ["cat-file", "--batch-check=%(objectsize)"], { input: idsOf(blobs) }).stdout.split("\n");
   const texts = new Map(blobs.map(({ file }) => [file, UNREADABLE]));
-  const small = blobs.filter(({ size }) => size <= TEXT_BYTES_MAX);
-  const input = small.map(({ id }) => `${id}\n`).join("");
+  const small = blobs
+    .map((blob, at) => ({ ...blob, size: Number(sizes[at] || Number.NaN) }))
+    .filter(({ size }) => size <= TEXT_BYTES_MAX);
   // Latin-1 decodes each byte as one character, so Git's sizes in bytes work as string offsets.
-  const { stdout } = git(root, ["cat-file", "--batch"], { input, encoding: "latin1" });
+  const { stdout } = git(root, ["cat-file", "--batch"], { input: idsOf(small), encoding: "latin1" });
   let end = 0;
   for (const { id, size, file } of small) {
     const header = `${id} blob ${size}\n`;
