@@ -238,6 +238,10 @@ export interface Target {
   readonly knownRoutes?: readonly string[];
   /** The route selection of `--since`. It has no `selectRoutes` if only documents and comments have changed. */
   readonly since?: Since;
+  /** With `--against`, on both sides: a failure may be old, so it gets no script, and no plays that only describe it. */
+  readonly isCompared?: true;
+  /** For the merge base: `start.install` has run already. */
+  readonly isInstalled?: true;
   /** In a worker process, which has no `since`: the new calls to watch. */
   readonly newCalls?: Pick<NewCalls, "all">;
   /** For journeys: reads the code of the service. */

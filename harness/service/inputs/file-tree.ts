@@ -4,6 +4,7 @@ import { type Dirent, lstatSync, readdirSync } from "node:fs";
 import { basename, resolve } from "node:path";
 import { orElse } from "../../core/or-else.ts";
 import { isByproduct } from "./byproducts.ts";
+import { factsThroughCopy } from "./copy-links.ts";
 
 /** The most entries to list in a tree, without and with its packages. More would delay each run by many seconds. */
 const ENTRIES_MAX = { sources: 150_000, all: 1_000_000 };
@@ -30,7 +31,8 @@ export function partsOfTree(root: string, skipped: ReadonlySet<string> = new Set
   const rest: TreePart = { path: root, files: [], links: [] };
   const parts = [rest];
   const count = { sources: 0, all: 0 };
-  const add = (path: string, entry: Entry, part: TreePart): void => {
+  const add = (path: string, listed: Entry, part: TreePart): void => {
+    const entry = listed.isSymbolicLink() ? orElse<Entry>(() => factsThroughCopy(path), listed) : listed;
     if (entry.isFile()) part.files.push(path);
     else if (entry.isSymbolicLink()) part.links.push(path);
     else if (entry.isDirectory()) walk(path, part);

@@ -1,15 +1,18 @@
 /** The code, data, and variables on which a result depends. A later run keeps the result only if they are the same. */
 
+import { existsSync } from "node:fs";
 import { relative } from "node:path";
+import { copyBaseOf } from "../../core/user-paths.ts";
 import type { Target } from "../../model/target/target.ts";
 import { migrationOf } from "../../model/target/target-start.ts";
 import { type Extent, extentOf } from "../sandbox/copy-extent.ts";
 import { isWithin } from "../sandbox/paths.ts";
+import { isCopied } from "./copy-links.ts";
 import { isFile } from "./named-paths.ts";
 import { outsideInputsOf } from "./outside-inputs.ts";
 import { linkedTreesOf, type ProjectHashes, projectHashesOf } from "./project-hashes.ts";
 import { changedVariable, shortVariableDigests } from "./shell-variables.ts";
-import { digestOfIdemproof, digestsOfTree, type PartDigest } from "./tree-digests.ts";
+import { digestOfIdemproof, digestsOfTree, type PartDigest, stampOf } from "./tree-digests.ts";
 
 type Hashes = Readonly<Record<string, string>>;
 
@@ -32,6 +35,8 @@ export interface TakenFingerprint {
   readonly newest: PartDigest | undefined;
   /** Names what differs from an earlier fingerprint with the same salt. */
   changesSince(earlier: Fingerprint): readonly string[];
+  /** Whether a package or an outside file has been written since. A copy of the project may change its own. */
+  isOutdated(): boolean;
 }
 
 interface Reading {
@@ -65,7 +70,9 @@ function finish(
 ): TakenFingerprint {
   const { start } = target.file;
   const use = { ...extent, ...linkedTreesOf(target, extent), commands, start, sources: texts, comparesSources: true };
-  const { trees, scripts } = outsideInputsOf(use);
+  const { trees: found, scripts } = outsideInputsOf(use);
+  // The merge base is a copy, and proves that it loads its own files in place of those in the user's checkout.
+  const trees = found.filter(({ root }) => !isReplacedIn(extent, root));
   const [image] = (start?.sandbox === false && RUNS_AN_IMAGE.exec(scripts)) || [];
   if (image) throw new Error(`Idemproof cannot tell which image \`${image}\` uses`);
   const nameOf = (path: string) => (isWithin(path, extent.copied) ? relative(extent.targetDirectory, path) : path);
@@ -87,7 +94,15 @@ function finish(
     return variable ? [`the variable ${variable}`] : changed;
   };
   const [newest] = digests.filter(({ path }) => !isFile(path)).sort((one, other) => other.changedMs - one.changedMs);
-  return { fingerprint: now, newest, changesSince };
+  const parts = trees.flatMap((tree) => tree.parts);
+  const isOutdated = (): boolean =>
+    parts.some((part, at) => !isCopied(part.path) && stampOf(part).stamp !== digests[at]?.stamp);
+  return { fingerprint: now, newest, changesSince, isOutdated };
+}
+
+function isReplacedIn({ root, copied }: Extent, path: string): boolean {
+  const inCopy = copyBaseOf(root) + path;
+  return inCopy !== path && isWithin(inCopy, copied) && existsSync(inCopy) && isCopied(inCopy);
 }
 
 function commandsOf({ file }: Target): readonly string[] {

@@ -9,10 +9,11 @@ import { templatesOf } from "../../model/target/target-start.ts";
 import { placeInCache } from "../machine/cache.ts";
 import { projectText } from "../machine/files.ts";
 import { ownEnvironment } from "../process/reaper.ts";
-import { isCommonFolder, isWithin, withoutLinks, withParents } from "../sandbox/paths.ts";
+import { isCommonFolder, isWithin, withParents } from "../sandbox/paths.ts";
 import type { TargetStart } from "../start/target-command.ts";
 import { isByproduct } from "./byproducts.ts";
 import { type Programs, programsOf, programsSpawnedIn } from "./command-programs.ts";
+import { resolvedIn } from "./copy-links.ts";
 import { OWN_CODE, partsOfTree } from "./file-tree.ts";
 import { isFile, type Project, treeAround, treesInSetting, treesInSource } from "./named-paths.ts";
 import { pythonPackagesOf } from "./python-packages.ts";
@@ -95,7 +96,8 @@ function treesNamedBy(path: string, text: string, use: Use): readonly string[] {
 
 function treesOfPrograms({ paths }: Programs, use: Use): readonly string[] {
   const sources = new Set(use.sources);
-  return paths.map(withoutLinks).flatMap((path) => {
+  return paths.flatMap((given) => {
+    const path = resolvedIn(use.copied, given);
     if (isWithin(path, use.copied)) return use.comparesSources && !sources.has(path) && !isByproduct(path) ? path : [];
     if (isWithin(path, [OWN_CODE])) return [];
     // A global package has its dependencies in its own folder, except with pnpm.
@@ -114,12 +116,12 @@ function treesFrom(given: readonly string[], use: Use, usesNode: boolean): reado
   const skipped = new Set([...copied, dirname(dirname(placeInCache(ownEnvironment(), "", "file")))]);
   const trees: Tree[] = [];
   for (const one of roots) {
-    const root = withoutLinks(one);
+    const root = resolvedIn(copied, one);
     if (!existsSync(root) || trees.some((tree) => tree.root === root || isListedIn(tree, root))) continue;
     const parts = partsOfTree(root, skipped);
     trees.push({ root, parts });
     const isInProject = isWithin(root, copied);
-    const ends = parts.flatMap(({ links }) => links.map(withoutLinks));
+    const ends = parts.flatMap(({ links }) => links.map((link) => resolvedIn(copied, link)));
     const notes = parts.flatMap(({ files }) => files.filter((path) => NAMING_FILE.test(path)));
     for (const end of ends) {
       const isCompared = isWithin(end, [root, OWN_CODE]) || (comparesSources && isWithin(end, copied));

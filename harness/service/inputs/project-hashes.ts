@@ -5,6 +5,7 @@ import { readFileSync, statSync } from "node:fs";
 import { relative, resolve } from "node:path";
 import { orElse } from "../../core/or-else.ts";
 import { RUN_MARKS } from "../../core/run-marks.ts";
+import { copyBaseOf } from "../../core/user-paths.ts";
 import { RUN_FILES } from "../../history/report-directory.ts";
 import { snapshotNameOf } from "../../model/target/journeys.ts";
 import type { Target } from "../../model/target/target.ts";
@@ -14,6 +15,7 @@ import { planOf } from "../sandbox/copy-plan.ts";
 import { isWithin, withoutLinks } from "../sandbox/paths.ts";
 import { isByproduct } from "./byproducts.ts";
 import { packageFoldersAmong } from "./outside-inputs.ts";
+import { digestOfFiles } from "./tree-digests.ts";
 
 /**
  * Limits the bytes to read from one file and from all files, because reading more is too slow. Beyond a limit, we hash
@@ -46,9 +48,11 @@ export function projectHashesOf(
     if (isRead) bytesLeft -= facts.size;
     const bytes = isRead ? orElse(() => readFileSync(path), undefined) : undefined;
     if (bytes && !bytes.includes(0)) texts.push(path);
+    // The merge base is checked out anew for each run, so the times of its files say nothing.
+    const unread = () => (copyBaseOf(path) ? digestOfFiles([path], path, path) : `${facts.size} ${facts.mtimeMs}`);
     const digest = createHash("sha256")
       .update(salt)
-      .update(bytes ?? `${facts.size} ${facts.mtimeMs}`);
+      .update(bytes ?? unread());
     files.set(relative(extent.targetDirectory, path), digest.digest("base64url").slice(0, 12));
   }
   return { files: Object.fromEntries(files), texts };

@@ -63,14 +63,14 @@ const SPELLED_BYTES_MAX = 200_000;
 /** The settings of a CI server name its variables, but no service reads them. */
 const YAML = /\.ya?ml$/;
 
-export function variableDigests(salt = ""): VariableDigests {
-  const lasting = Object.entries(process.env).filter(([name]) => /^\w+$/.test(name) && !OF_SHELLS.test(name));
+export function variableDigests(salt = "", env = process.env): VariableDigests {
+  const lasting = Object.entries(env).filter(([name]) => /^\w+$/.test(name) && !OF_SHELLS.test(name));
   return Object.fromEntries(lasting.sort().map((pair) => [pair[0], hash("sha256", salt + pair.join("="))]));
 }
 
 /** For a file that others can read. These hashes show a change, and are too short to identify a secret. */
-export function shortVariableDigests(salt = ""): VariableDigests {
-  return mapValues(variableDigests(salt), (digest) => digest.slice(0, 4));
+export function shortVariableDigests(salt = "", env = process.env): VariableDigests {
+  return mapValues(variableDigests(salt, env), (digest) => digest.slice(0, 4));
 }
 
 /** Whether the variable usually has the same value in two terminals. */

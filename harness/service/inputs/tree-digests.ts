@@ -4,9 +4,11 @@
  */
 
 import { createHash, type Hash } from "node:crypto";
-import { lstatSync, readFileSync, readlinkSync, type Stats } from "node:fs";
+import { readFileSync, readlinkSync, type Stats } from "node:fs";
 import { orElse } from "../../core/or-else.ts";
+import { copyBaseOf, withUserPaths } from "../../core/user-paths.ts";
 import { isWithin } from "../sandbox/paths.ts";
+import { factsThroughCopy } from "./copy-links.ts";
 import { OWN_CODE, partsOfTree, type TreePart } from "./file-tree.ts";
 import { keepInCache, keptInCache } from "./kept-notes.ts";
 
@@ -25,6 +27,7 @@ export interface Tree {
 export interface PartDigest {
   readonly path: string;
   readonly digest: string;
+  readonly stamp: string;
   /** When a file of the part was last written. */
   readonly changedMs: number;
 }
@@ -35,17 +38,20 @@ let ofIdemproof: string | undefined;
 
 /** The digests do not depend on where the folder `project` lies, so machines can share them. */
 export function digestsOfTree({ root, parts }: Tree, project: string): readonly PartDigest[] {
-  const subject = isWithin(root, [project]) ? `${root}\0${project}` : root;
+  const own = isWithin(root, [project]) ? `${root}\0${project}` : root;
+  // A copy of the project reads the digests of its original, and keeps none of its own.
+  const subject = withUserPaths(own);
   const known = (keptInCache("digests", subject) ?? {}) as Known;
   const settledMs = Date.now() - FILE_CLOCK_MS;
   const found = parts.map((part) => {
     const { stamp, changedMs } = stampOf(part);
-    const isKnown = known[part.path]?.[0] === stamp;
-    const digest = (isKnown && known[part.path]?.[1]) || digestOfFiles([...part.files, ...part.links], root, project);
+    const [knownStamp, knownDigest] = known[withUserPaths(part.path)] ?? [];
+    const isKnown = knownStamp === stamp;
+    const digest = (isKnown && knownDigest) || digestOfFiles([...part.files, ...part.links], root, project);
     return { path: part.path, digest, changedMs, stamp, isKnown };
   });
   const settled = found.filter(({ changedMs }) => changedMs < settledMs);
-  if (settled.some(({ isKnown }) => !isKnown))
+  if (subject === own && settled.some(({ isKnown }) => !isKnown))
     keepInCache(
       "digests",
       subject,
@@ -63,10 +69,10 @@ export function digestOfIdemproof(): string {
 /** Hashes the contents of these files, and their paths below `root`. A missing file changes the digest too. */
 export function digestOfFiles(paths: readonly string[], root: string, project: string): string {
   const sum = createHash("sha256");
-  const ownPath = isWithin(root, [project]) ? project : undefined;
+  const ownPath = isWithin(root, [project]) ? withUserPaths(project) : undefined;
   for (const path of paths) {
     sum.update(`\0${path.startsWith(root) ? path.slice(root.length) : path}\0`);
-    orElse(() => addContent(sum, path, lstatSync(path), ownPath), undefined);
+    orElse(() => addContent(sum, path, factsThroughCopy(path), ownPath), undefined);
   }
   return sum.digest("base64url").slice(0, 16);
 }
@@ -78,19 +84,23 @@ function addContent(sum: Hash, path: string, facts: Stats, ownPath: string | und
       ? Buffer.from(`${facts.size} ${facts.mtimeMs} ${facts.ctimeMs}`)
       : readFileSync(path);
   if (ownPath === undefined || bytes.length > SEARCHED_BYTES_MAX || !bytes.includes(ownPath))
-    sum.update("=").update(bytes);
+    return void sum.update("=").update(bytes);
   // Replace the project's path in Latin-1, because that encoding leaves all other bytes unchanged.
-  else sum.update(`=${bytes.toString("latin1").replaceAll(Buffer.from(ownPath).toString("latin1"), "\0")}`, "latin1");
+  const text = withUserPaths(bytes.toString("latin1"));
+  sum.update(`=${text.replaceAll(Buffer.from(ownPath).toString("latin1"), "\0")}`, "latin1");
 }
 
-function stampOf({ files, links }: TreePart): { readonly stamp: string; readonly changedMs: number } {
+/** The stamp changes whenever a file of the part is written. */
+export function stampOf({ path, files, links }: TreePart): { readonly stamp: string; readonly changedMs: number } {
   const paths = [...files, ...links];
   const numbers = new Float64Array(4 * paths.length);
   let changedMs = 0;
-  for (const [index, path] of paths.entries()) {
-    const { size = 0, mtimeMs = 0, ctimeMs = 0, ino = 0 } = orElse(() => lstatSync(path), undefined) ?? {};
+  for (const [index, one] of paths.entries()) {
+    const { size = 0, mtimeMs = 0, ctimeMs = 0, ino = 0 } = orElse(() => factsThroughCopy(one), undefined) ?? {};
     numbers.set([size, mtimeMs, ctimeMs, ino], 4 * index);
     changedMs = Math.max(changedMs, ctimeMs);
   }
-  return { stamp: createHash("sha256").update(paths.join("\0")).update(numbers).digest("base64url"), changedMs };
+  const base = copyBaseOf(path);
+  const names = paths.map((one) => one.slice(base.length)).join("\0");
+  return { stamp: createHash("sha256").update(names).update(numbers).digest("base64url"), changedMs };
 }

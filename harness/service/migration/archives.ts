@@ -5,17 +5,19 @@ import { createHash } from "node:crypto";
 import { existsSync } from "node:fs";
 import { chmod, readdir, readFile, rm, stat, utimes, writeFile } from "node:fs/promises";
 import { dirname, join } from "node:path";
+import { withUserPaths } from "../../core/user-paths.ts";
 import { tar } from "../databases/snapshots.ts";
 import { cache, placeInCache } from "../machine/cache.ts";
 import { ownEnvironment, type Reaper } from "../process/reaper.ts";
 
 /** How many archives are kept for each target. That is enough to switch between a few branches. */
-const ARCHIVES_MAX = 4;
+export const ARCHIVES_MAX = 4;
 const NOTES_MAX = 16;
 
-/** The path of the target's cache file whose key is `madeFrom`. */
+/** The path of the target's cache file whose key is `madeFrom`. The merge base's folder counts as the project's. */
 export function cachedFileOf(target: string, madeFrom: readonly unknown[], ending = "tgz"): string {
-  const digest = createHash("sha256").update(JSON.stringify(madeFrom)).digest("hex").slice(0, 32);
+  const key = withUserPaths(JSON.stringify(madeFrom));
+  const digest = createHash("sha256").update(key).digest("hex").slice(0, 32);
   return placeInCache(ownEnvironment(), join("migrations", target), `${digest}.${ending}`);
 }
 

@@ -4,6 +4,9 @@ import { existsSync } from "node:fs";
 import { basename, dirname } from "node:path";
 import { escaped } from "../../core/escaped.ts";
 import { messageOf } from "../../core/fail.ts";
+import { mapValues } from "../../core/map-values.ts";
+import { orElse } from "../../core/or-else.ts";
+import { withUserPaths } from "../../core/user-paths.ts";
 import { warn } from "../../core/warning.ts";
 import { migrationOf, templatesOf } from "../../model/target/target-start.ts";
 import { isByproduct } from "../inputs/byproducts.ts";
@@ -16,11 +19,20 @@ import {
 } from "../inputs/shell-variables.ts";
 import { digestOfIdemproof, digestsOfTree, type PartDigest, type Tree } from "../inputs/tree-digests.ts";
 import type { Reaper } from "../process/reaper.ts";
-import type { ProjectCopy } from "../sandbox/project-copy.ts";
+import { type ProjectCopy, variablesInCopy } from "../sandbox/project-copy.ts";
 import { sayOnce } from "../sandbox/say-once.ts";
-import { cachedFileOf, hasArchives, isUnpacked, pack, readNote, writeNote } from "./archives.ts";
+import { ARCHIVES_MAX, cachedFileOf, hasArchives, isUnpacked, pack, writeNote } from "./archives.ts";
+import {
+  changedInputs,
+  changesInWords,
+  type Digests,
+  marksOf,
+  type Noted,
+  notedIn,
+  shownInput,
+} from "./changed-inputs.ts";
 import { type CopyEntries, entriesIn } from "./copy-entries.ts";
-import { digestOfInputs } from "./inputs.ts";
+import { digestsOfInputs } from "./inputs.ts";
 import { cacheScope, withoutRoot, withRoot } from "./portable-inputs.ts";
 import {
   type CopyUse,
@@ -30,7 +42,14 @@ import {
   makeStateFolder,
   partsOf,
 } from "./saved-state.ts";
-import { changedSince, digestsOfUsed, type UsedInputs, usedInputsOf, withPaths } from "./used-inputs.ts";
+import {
+  changedSince,
+  digestsOfOutside,
+  digestsOfUsed,
+  type UsedInputs,
+  usedInputsOf,
+  withPaths,
+} from "./used-inputs.ts";
 
 /**
  * A migration's inputs are detected for caching only if it takes at least this long. Otherwise the search is not worth
@@ -47,8 +66,17 @@ const OF_REQUESTS = /^\w*(SECRET|KEY|TOKEN|RATE_?LIMIT\w*)=|=.*\$\{(dependency|p
 /** The name of a mock does not count, because the migration sees only an address that differs in each run. */
 function comparable(env: object): Readonly<Record<string, string>> {
   return Object.fromEntries(
-    Object.entries(env).map(([name, value]) => [name, String(value).replaceAll(/(?<=\$\{dependency)\.\w+/g, "")]),
+    Object.entries(env).map(([name, value]) => [
+      name,
+      withUserPaths(String(value)).replaceAll(/(?<=\$\{dependency)\.\w+/g, ""),
+    ]),
   );
+}
+
+const INPUTS_ADVICE = ". With start.migrate.inputs, only the files that you name count";
+
+interface NotedUse extends Noted, UsedInputs {
+  readonly outsideMarks: Digests;
 }
 
 export class MigrationCache {
@@ -64,6 +92,8 @@ export class MigrationCache {
   readonly #scope = cacheScope();
   #archiveOfInputs: string | undefined;
   #changedVariable: string | undefined;
+  /** The inputs that differ from those of an earlier migration. */
+  #changed: readonly string[] = [];
 
   /** Create the cache before the migration command runs. */
   constructor(reaper: Reaper, options: MigrationOptions, command: string) {
@@ -110,20 +140,16 @@ export class MigrationCache {
 
   async #sayWhyAgain(): Promise<void> {
     const copy = this.#options.sandbox?.copy;
-    if (this.#inputs || !copy) return;
-    const note = this.#noteOfInputs(copy);
+    const directory = withUserPaths(copy?.directory ?? this.#options.directory);
+    const note = this.#noteOfProject;
     // Say nothing if the archives under this target name belong to another project.
-    if (!existsSync(this.#noteOfProject(copy)) && this.#scope === undefined) return;
-    const reason =
-      this.#changedVariable !== undefined
-        ? `it may read the variable ${escaped(this.#changedVariable)}, which has changed in your shell`
-        : existsSync(note)
-          ? "a file or a package that it uses has changed"
-          : "a key of `start`, the date, or Idemproof has changed";
-    const advice = this.#scope === undefined ? "" : ". With start.migrate.inputs, only the files that you name count";
-    // Usually a file has changed, which needs no action. So show that reason only as a progress step.
-    const say = this.#changedVariable !== undefined || advice ? sayOnce : this.#options.onStep;
-    if (await hasArchives(dirname(note))) say(`the migration runs again, because ${reason}${advice}`);
+    if ((!existsSync(note) && this.#scope === undefined) || !(await hasArchives(dirname(note)))) return;
+    const say = (reason: string) => sayOnce(escaped(`the migration runs again, because ${reason}`));
+    const changed = this.#changed.map((name) => shownInput(name, directory, withUserPaths(copy?.root ?? directory)));
+    if (this.#changedVariable !== undefined)
+      say(`it may read the variable ${this.#changedVariable}, which has changed in your shell`);
+    else if (changed.length > 0) say(changesInWords(changed) + (this.#inputs ? "" : INPUTS_ADVICE));
+    else this.#options.onStep("the migration runs again, because a key of `start`, the date, or Idemproof has changed");
   }
 
   get #isWanted(): boolean {
@@ -132,27 +158,33 @@ export class MigrationCache {
 
   async #archiveBefore(): Promise<string | undefined> {
     if (this.#inputs) {
-      this.#archiveOfInputs = await this.#archiveFor(this.#inputs);
+      const digests = await digestsOfInputs(this.#options.directory, this.#inputs);
+      const [last] = await notedIn<Noted>(this.#noteOfNamedInputs);
+      if (last) this.#changed = changedInputs(last.marks, digests);
+      this.#archiveOfInputs = this.#archiveFor(digests);
       return this.#archiveOfInputs;
     }
     const copy = this.#options.sandbox?.copy;
     if (!copy) return undefined;
     const { start, triedVariables = [] } = this.#options;
-    for (const env of [start.env, ...triedVariables]) {
-      // Treat a missing input or a damaged note as a cache miss.
-      const archive = await this.#archiveOfNote(copy, env).catch(() => undefined);
-      if (archive !== undefined) return archive;
-    }
+    for (const env of [start.env, ...triedVariables])
+      for (const noted of await notedIn<NotedUse>(this.#noteOfInputs(copy, env))) {
+        // Treat a missing input or a damaged note as a cache miss.
+        const archive = orElse(() => this.#archiveOfNote(noted, copy, env), undefined);
+        if (archive !== undefined) return archive;
+      }
     return undefined;
   }
 
-  async #archiveOfNote(copy: ProjectCopy, env: object): Promise<string | undefined> {
-    const noted = (await readNote(this.#noteOfInputs(copy, env))) as UsedInputs | undefined;
-    if (noted === undefined || (noted.onlyAt ?? copy.root) !== copy.root) return undefined;
+  #archiveOfNote(noted: NotedUse, copy: ProjectCopy, env: object): string | undefined {
+    if (noted.onlyAt !== undefined && noted.onlyAt !== withUserPaths(copy.root)) return undefined;
     const used = withPaths(noted, (path) => withRoot(path, copy.root));
+    const own = digestsOfUsed(used, this.#before ?? new Map(), copy.root);
+    if (this.#differs(noted.marks, own)) return undefined;
     const { trees, digests } = this.#outsideInputs(used, copy);
-    const archive = this.#archiveOfUsed(used, digests, copy, env);
-    if (!existsSync(archive)) return undefined;
+    const outside = digestsOfOutside(digests, copy.root);
+    const archive = this.#archiveOfUsed(used, [own, outside], copy, env);
+    if (this.#differs(noted.outsideMarks, outside) || !existsSync(archive)) return undefined;
     const code = {
       settings: JSON.stringify([this.#command, this.#options.start.files, this.#options.start.beside]),
       files: used.files,
@@ -170,12 +202,21 @@ export class MigrationCache {
     return this.#changedVariable === undefined ? archive : undefined;
   }
 
+  /** Remembers the shortest list of changes, which is that since the most similar migration. */
+  #differs(marks: Digests, now: Digests): boolean {
+    const changed = changedInputs(marks, now);
+    if (changed.length > 0 && changed.length < (this.#changed.length || Infinity)) this.#changed = changed;
+    return changed.length > 0;
+  }
+
   async #unchangedArchive(inputs: readonly string[], folder: string): Promise<string> {
     // Changed project files cannot be cached, because they may depend on more than `inputs`, as build output does.
     if (hasProjectChanges(folder))
       throw new Error("it changes files of the project. Remove `inputs`, or move that step to start.install");
-    const archive = await this.#archiveFor(inputs);
+    const digests = await digestsOfInputs(this.#options.directory, inputs);
+    const archive = this.#archiveFor(digests);
     if (archive !== this.#archiveOfInputs) throw new Error("its inputs changed while it ran");
+    await this.#note(this.#noteOfNamedInputs, { marks: marksOf(digests) });
     return archive;
   }
 
@@ -185,31 +226,33 @@ export class MigrationCache {
     const searchPaths = [process.env["PYTHONPATH"], process.env["NODE_PATH"], process.env["CLASSPATH"]];
     const used = {
       ...usedInputsOf(use, copy, [...settings, ...searchPaths].join("\n")),
-      ...(hasProjectChanges(folder) && { onlyAt: copy.root }),
+      ...(hasProjectChanges(folder) && { onlyAt: withUserPaths(copy.root) }),
       variables: this.#variables,
     };
     const { digests } = this.#outsideInputs(used, copy);
-    const archive = this.#archiveOfUsed(used, digests, copy);
+    const [own, outside] = [digestsOfUsed(used, use.before, copy.root), digestsOfOutside(digests, copy.root)];
     const changed = changedSince(used, digests, copy.beganMs);
     if (changed !== undefined) throw new Error(`its input ${changed} changed while it ran`);
-    await writeNote(
-      this.#reaper,
-      this.#noteOfInputs(copy),
-      withPaths(used, (path) => withoutRoot(path, copy.root)),
-    );
-    await writeNote(this.#reaper, this.#noteOfProject(copy), true);
-    return archive;
+    const portable = withPaths(used, (path) => withoutRoot(path, copy.root));
+    const noted: NotedUse = { ...portable, marks: marksOf(own), outsideMarks: marksOf(outside) };
+    await this.#note(this.#noteOfInputs(copy), noted);
+    return this.#archiveOfUsed(used, [own, outside], copy);
   }
 
-  async #archiveFor(inputs: readonly string[]): Promise<string> {
-    const { file, directory } = this.#options;
-    return cachedFileOf(file.name, [...this.#settings(), await digestOfInputs(directory, inputs)]);
+  /** The earlier entries stay, so that a branch and its merge base do not displace each other. */
+  async #note(file: string, noted: Noted): Promise<void> {
+    await writeNote(this.#reaper, file, [noted, ...(await notedIn(file))].slice(0, ARCHIVES_MAX));
+    await writeNote(this.#reaper, this.#noteOfProject, true);
   }
 
-  #archiveOfUsed(used: UsedInputs, outside: readonly PartDigest[], copy: ProjectCopy, env?: object): string {
-    const digests = digestsOfUsed(used, outside, this.#before ?? new Map(), copy.root);
+  #archiveFor(digests: Digests): string {
+    return cachedFileOf(this.#options.file.name, [...this.#settings(), digests]);
+  }
+
+  #archiveOfUsed(used: UsedInputs, digests: readonly Digests[], copy: ProjectCopy, env?: object): string {
     const note = basename(this.#noteOfInputs(copy, env));
-    return cachedFileOf(this.#options.file.name, [note, used.onlyAt, used.variables, digests]);
+    const sorted = digests.map((one) => Object.entries(one).sort());
+    return cachedFileOf(this.#options.file.name, [note, used.onlyAt, used.variables, sorted]);
   }
 
   /** A package loads other packages from the user's folder, where the access times of the copy show nothing. So all count. */
@@ -226,10 +269,13 @@ export class MigrationCache {
     return { trees, digests: trees.flatMap((tree) => digestsOfTree(tree, copy.root)) };
   }
 
-  /** A shared cache moves between home folders, and other people may read it. */
+  /** The variables as the command gets them in a copy. Those of the merge base are then equal to the branch's. */
   get #variables(): VariableDigests {
-    if (this.#scope === undefined) return variableDigests();
-    const { HOME: _, ...others } = shortVariableDigests();
+    const [shell, copy] = [process.env as Record<string, string>, this.#options.sandbox?.copy];
+    const env = mapValues(copy ? variablesInCopy(shell, copy) : shell, withUserPaths);
+    if (this.#scope === undefined) return variableDigests("", env);
+    // A shared cache moves between home folders, and other people may read it.
+    const { HOME: _, ...others } = shortVariableDigests("", env);
     return others;
   }
 
@@ -244,9 +290,14 @@ export class MigrationCache {
     return cachedFileOf(file.name, [...this.#settings(env), start.beside, ...place, today], "json");
   }
 
+  get #noteOfNamedInputs(): string {
+    return cachedFileOf(this.#options.file.name, [...this.#settings(), this.#inputs], "json");
+  }
+
   /** A marker file that exists if the cache has ever held a result of this project. */
-  #noteOfProject({ directory }: ProjectCopy): string {
-    return cachedFileOf(this.#options.file.name, ["project", directory], "json");
+  get #noteOfProject(): string {
+    const { file, directory, sandbox } = this.#options;
+    return cachedFileOf(file.name, ["project", sandbox?.copy?.directory ?? directory], "json");
   }
 
   #settings(env: object = this.#options.start.env): readonly unknown[] {

@@ -1,4 +1,5 @@
 /** Lets machines share a cached migration, as in CI, where a fresh checkout may have another path. */
+import { withUserPaths } from "../../core/user-paths.ts";
 import { isWithin } from "../sandbox/paths.ts";
 
 /** Runs with the same value of this variable share their migrations, wherever their projects lie. */
@@ -12,7 +13,7 @@ export function cacheScope(): string | undefined {
 }
 
 export function withoutRoot(path: string, root: string): string {
-  return isWithin(path, [root]) ? ROOT_MARK + path.slice(root.length) : path;
+  return isWithin(path, [root]) ? ROOT_MARK + path.slice(root.length) : withUserPaths(path);
 }
 
 export function withRoot(path: string, root: string): string {

@@ -6,6 +6,7 @@ import { existsSync } from "node:fs";
 import { readdir, readFile, rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { settleAll } from "../../core/settle-all.ts";
+import { copyBaseOf, withUserPaths } from "../../core/user-paths.ts";
 import type { TargetFile } from "../../model/target/target.ts";
 import type { StartedDatabase } from "../databases/databases.ts";
 import { folderSnapshots, type Snapshots, tar } from "../databases/snapshots.ts";
@@ -59,9 +60,10 @@ export function makeStateFolder(reaper: Reaper): Promise<string> {
 export async function saveState(reaper: Reaper, options: MigrationOptions, use: CopyUse | undefined): Promise<string> {
   const folder = await makeStateFolder(reaper);
   await settleAll(partsOf(reaper, options).map(({ name, save }) => save(join(folder, name))));
-  const base = options.sandbox?.copy?.base;
+  const base = baseOf(options);
   if (use === undefined || base === undefined) return folder;
-  const [outdated, written] = [differing(use.before, use.after), differing(use.after, use.before)];
+  const outdated = differing(use.before, use.after).map(withUserPaths);
+  const written = differing(use.after, use.before).map(withUserPaths);
   if (outdated.length + written.length > 0) await writeFile(join(folder, OUTDATED), JSON.stringify(outdated));
   if (written.length === 0) return folder;
   const list = join(folder, "list");
@@ -87,7 +89,7 @@ export async function saveLiveState(reaper: Reaper, options: MigrationOptions, u
 }
 
 export async function restoreState(reaper: Reaper, options: MigrationOptions, folder: string): Promise<void> {
-  const base = options.sandbox?.copy?.base;
+  const base = baseOf(options);
   if (base !== undefined && hasProjectChanges(folder)) {
     const outdated: string[] = JSON.parse(await readFile(join(folder, OUTDATED), "utf8"));
     for (const path of outdated) await rm(base + path, { recursive: true, force: true });
@@ -119,6 +121,11 @@ export function logOf({ logs }: MigrationOptions): string {
   return join(logs, "snapshots.log");
 }
 
-function differing(one: CopyEntries, other: CopyEntries): readonly string[] {
+/** The folder that holds the project at the user's path. The merge base runs in a copy of a copy. */
+function baseOf({ sandbox }: MigrationOptions): string | undefined {
+  return sandbox?.copy ? sandbox.copy.base + copyBaseOf(sandbox.copy.root) : undefined;
+}
+
+export function differing(one: CopyEntries, other: CopyEntries): readonly string[] {
   return [...one].flatMap(([path, { stamp }]) => (stamp === other.get(path)?.stamp ? [] : path));
 }

@@ -13,6 +13,7 @@ import { fileText } from "../machine/files.ts";
 import { isWithin, withoutLinks, withParents } from "../sandbox/paths.ts";
 import type { ProjectCopy } from "../sandbox/project-copy.ts";
 import { keepsAccessTimes } from "./access-times.ts";
+import type { Digests } from "./changed-inputs.ts";
 import type { CopyEntries } from "./copy-entries.ts";
 import { withoutRoot } from "./portable-inputs.ts";
 import type { CopyUse } from "./saved-state.ts";
@@ -66,13 +67,19 @@ export function usedInputsOf({ before, after }: CopyUse, copy: ProjectCopy, sett
   };
 }
 
-/** `entries` must come from a fresh copy. The result is the same wherever the project's `root` lies. */
-export function digestsOfUsed(used: UsedInputs, outside: readonly PartDigest[], entries: CopyEntries, root: string) {
-  return [
-    digestOfFiles(used.files, root, root),
-    namesIn(used.folders, entries).map((path) => withoutRoot(path, root)),
-    outside.map(({ path, digest }) => [withoutRoot(path, root), digest]),
-  ];
+/**
+ * A digest for each used file, and an empty one for each other entry of a used folder. `entries` must come from a fresh
+ * copy. The result is the same wherever the project's `root` lies.
+ */
+export function digestsOfUsed({ files, folders }: UsedInputs, entries: CopyEntries, root: string): Digests {
+  return Object.fromEntries([
+    ...namesIn(folders, entries).map((path) => [withoutRoot(path, root), ""]),
+    ...files.map((path) => [withoutRoot(path, root), digestOfFiles([path], path, root)]),
+  ]);
+}
+
+export function digestsOfOutside(outside: readonly PartDigest[], root: string): Digests {
+  return Object.fromEntries(outside.map(({ path, digest }) => [withoutRoot(path, root), digest]));
 }
 
 export function withPaths(used: UsedInputs, changed: (path: string) => string): UsedInputs {

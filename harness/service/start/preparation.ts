@@ -96,6 +96,7 @@ async function installUnlessBuilt(target: Target, options: InstallOptions): Prom
     directory,
   } = options;
   checkMigrations(options.start, directory);
+  if (target.isInstalled) return;
   if (built === undefined) return install(target, options);
   if (!hasBuildStep(command)) {
     // Install first, because a `prepare` script of the package may build the program.
