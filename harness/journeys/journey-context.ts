@@ -39,8 +39,8 @@ export interface RouteWatch {
   tell(progress: string, phase?: string): void;
   /** Sets the source of the cell count that later progress lines show. */
   countWith?(count: () => CellCount): void;
-  /** Reports a confirmed failure. */
-  fail(group: RouteGroup): void;
+  /** Reports a confirmed failure. `tookMs` is the time that its last play has taken, if known. */
+  fail(group: RouteGroup, tookMs?: number): void;
   /** Whether this failure may be new: the known failures lack it. Needs `--against`, or only known ones so far. */
   isUnknown?(route: string, trial: TrialIdentity, wrong: readonly string[]): boolean;
   /** Whether a reported failure of this route is missing from the known failures. */

@@ -31,6 +31,7 @@ import { withRenames } from "../../report/known-renames.ts";
 import { isNewOnRoute } from "../../report/known-routes.ts";
 import { entriesOf, unknownIn } from "../../report/known-trials.ts";
 import { followsFromRace } from "../../report/same-race.ts";
+import { BaseTime } from "./base-time.ts";
 import { type CertainFrom, certainFrom } from "./certain-violations.ts";
 import type { RunWatch } from "./journey-engine.ts";
 import { RecordSoFar } from "./record-so-far.ts";
@@ -47,8 +48,6 @@ const LINES_MAX = 5;
 const WAIT_MS_MAX = 5_000;
 /** The time that a run with `--budget` keeps for trying the script of a failed route. */
 const SCRIPT_MS = 6_000;
-/** The share of `--budget` that `--against` keeps for comparing failures with the merge base. */
-const BASE_SHARE = 0.15;
 
 export interface WatchChoices {
   readonly bail: boolean;
@@ -69,6 +68,7 @@ export class FailureWatch implements RunWatch {
   readonly #choices: WatchChoices;
   readonly #progress: Pick<Progress, "failure">;
   readonly #record = new RecordSoFar();
+  readonly #baseTime = new BaseTime();
   readonly #bail = new AbortController();
   readonly #stages = new Map<string, StageName>();
   /** Finished scenarios that have not been judged, or whose violations are not certain yet. */
@@ -92,12 +92,21 @@ export class FailureWatch implements RunWatch {
     return this.#choices.bail ? this.#bail.signal : undefined;
   }
 
+  get baseMs(): number {
+    return this.#choices.hasBase ? this.#baseTime.neededMs(this.#failed) : 0;
+  }
+
+  beginPhase(title: string): void {
+    this.#baseTime.beginPhase(title);
+  }
+
   reservedMs(budgetMs: number): number {
-    if (this.#choices.hasBase) return this.#failed.size > 0 ? BASE_SHARE * budgetMs : 0;
+    if (this.#choices.hasBase) return this.baseMs;
     return this.#choices.triesScripts ? Math.min(SCRIPT_MS * this.#scripted.size, SCRIPT_SHARE * budgetMs) : 0;
   }
 
   readonly onEvent = (event: Event): void => {
+    this.#baseTime.onEvent(event);
     if (this.#isOver) return;
     this.#record.add(event);
     if (event.type !== "scenario") return;
@@ -144,7 +153,10 @@ export class FailureWatch implements RunWatch {
         return mayDecide && unknownIn({ ...trial, route, wrong: [...wrong] }, known).length > 0;
       },
       hasNewFailure: (route) => this.#failed.has(route),
-      fail: (group) => this.#failRoute(id, group),
+      fail: (group, tookMs) => {
+        this.#baseTime.addFailedTrial(tookMs);
+        this.#failRoute(id, group);
+      },
     };
   }
 

@@ -34,6 +34,10 @@ const RECORDING = "recording";
 export interface RunWatch extends ScenarioWatch {
   /** Returns functions that judge the routes of journeys while their trials run. */
   routesOf(scenario: string): Pick<RouteWatch, "fail" | "isUnknown" | "hasNewFailure">;
+  /** The time that the merge base will need after the trials. */
+  readonly baseMs?: number;
+  /** Called when a phase of a journey begins, such as its recording. */
+  beginPhase?(title: string): void;
 }
 
 interface Parts {
@@ -68,7 +72,7 @@ export class JourneyEngine {
       });
       const context = planContextOf(stage.target, stage.running, size, scenario);
       const plan = budget.signal.aborted ? budget.skip : planOf(scenario, context);
-      const teller = Array.isArray(plan) && beginProgress(scenario, progress);
+      const teller = Array.isArray(plan) && beginProgress(scenario, progress, watch);
       const bails = watch?.bail !== undefined;
       const watched = watch && teller && { trialWatch: { ...watch.routesOf(scenario.id), ...teller, bails, endsAt } };
       await runOne(budget.timingRestarts(stage), scenario, plan, budget, (...given) =>
@@ -114,18 +118,29 @@ async function loadSuiteLinker() {
 }
 
 /** Counts the finished routes where `progress` can show them. Only `--verbose` names the phases of the trials. */
-function beginProgress({ title }: Scenario, progress: Progress): Pick<RouteWatch, "tell" | "countWith"> {
+function beginProgress(
+  { title }: Scenario,
+  progress: Progress,
+  watch?: RunWatch,
+): Pick<RouteWatch, "tell" | "countWith"> {
   if (progress.cells === undefined) {
     progress.phase?.("scenarios");
     progress.scenario(1, 1, title);
-    return { tell: (text) => progress.scenario(1, 1, `${title}: ${text}`) };
+    return {
+      tell(text, phase) {
+        if (phase !== undefined) watch?.beginPhase?.(phase);
+        progress.scenario(1, 1, `${title}: ${text}`);
+      },
+    };
   }
   progress.phase?.(RECORDING);
   let count = (): CellCount => ({ done: 0, left: 0, routes: { done: 0, all: 0 } });
   return {
     tell(text, phase) {
       if (phase !== undefined) progress.phase?.(phase);
-      const cells = count();
+      if (phase !== undefined) watch?.beginPhase?.(phase);
+      const { leftMs = 0, ...counts } = count();
+      const cells = { ...counts, leftMs: leftMs && leftMs + (watch?.baseMs ?? 0) };
       const isShown = phase === undefined || phase === RECORDING || isVerbose();
       if (cells.routes.all > 0) progress.cells?.(cells, isShown ? text : "");
       else progress.step(isShown ? text : "finding the requests that write");

@@ -253,7 +253,7 @@ async function runOnce(
     const watched = { bail, failOnLimits, known, triesScripts: minimises, hasBase: !!since };
     watch = new FailureWatch(watched, progress);
     const target = await withRoutesInCode(
-      { ...given, ...(known && { knownRoutes: known.flatMap(failingRoutesIn) }) },
+      { ...given, ...(since && { isCompared: true }), ...(known && { knownRoutes: known.flatMap(failingRoutesIn) }) },
       !choices.route?.length,
     );
     return run(target, scenarios, {

@@ -305,7 +305,7 @@ export class RouteRun {
     const stillFails = (): boolean => this.player.review(play).level === "failure";
     const situation = this.player.situationOf(trial.plan);
     this.findings.addFailure({ ...trial, situation, wrong: review.wrong, isSlow: play.isHanging, stillFails });
-    this.setting.service.trialWatch?.fail(this.record());
+    this.setting.service.trialWatch?.fail(this.record(), Date.now() - play.base.atMs);
   }
 
   async #judgeDoubledCalls(): Promise<void> {

@@ -23,7 +23,7 @@ export async function conditionsOf(
   const spansReplicas = setting.learnt.replicas > 1 && plan.kind === "repeat" && plan.steps.length > 1;
   const ofReplicas =
     spansReplicas && (await isRightOnOne(plan, setting, fails)) ? { needsTwoReplicas: true as const } : {};
-  if (!isHeld || setting.plays.restoring.restarts) return ofReplicas;
+  if (!isHeld || setting.plays.restoring.restarts || setting.service.target.isCompared) return ofReplicas;
   const burst = { ...plan, ...trialOf("at-once", [{ do: "deliver", members: step.members }]) };
   let failed = 0;
   for (let round = 0; round < BURSTS; round += 1) if (await fails(burst)) failed += 1;

@@ -29,6 +29,7 @@ const UPLOAD = /^\(\d+ bytes\)$|\ufffd/;
 const newTextsOf = onceFor((_: Checkpoint) => new Map<string, boolean>());
 
 export function withScripts(route: JourneyRoute, trials: readonly RouteTrial[]): readonly ConfirmedTrial[] {
+  if (route.service.target.isCompared) return trials;
   const { trialPlans } = route.service.state;
   return trials.map((trial) => {
     const isWanted = trial.end.isSecondPlay && !trial.fault && trial.kind !== "clean";
