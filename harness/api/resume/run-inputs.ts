@@ -7,7 +7,12 @@ import { hash, scryptSync } from "node:crypto";
 import { isMap } from "../../core/json.ts";
 import { redacted, secretsOf } from "../../model/target/secrets.ts";
 import type { DescribedTarget } from "../../model/target/target.ts";
-import { beginFingerprint, changedKeys, type Fingerprint } from "../../service/inputs/fingerprint.ts";
+import {
+  beginFingerprint,
+  changedKeys,
+  type Fingerprint,
+  type TakenFingerprint,
+} from "../../service/inputs/fingerprint.ts";
 import { version } from "../package.ts";
 
 type Hashes = Readonly<Record<string, string>>;
@@ -32,7 +37,7 @@ export interface SettingChange {
   readonly now: string | undefined;
 }
 
-export interface Present {
+export interface Present extends Pick<TakenFingerprint, "isOutdated"> {
   readonly inputs: RunInputs;
   /** Lists the inputs that differ from those of an earlier run, except for the settings of the target file. */
   changesSince(was: RunInputs): readonly string[];
@@ -75,7 +80,7 @@ export function beginInputs(
   return (images) => {
     if (target.file.start === undefined) throw new Error("Idemproof does not start this service");
     if (target.file.start.compose && !images) throw new Error("the service runs in images that may have been rebuilt");
-    const { fingerprint, changesSince } = finishFingerprint();
+    const { fingerprint, changesSince, isOutdated } = finishFingerprint();
     const changesOf = (was: RunInputs): readonly string[] => [
       ...changedKeys(was.options, own.options),
       ...changesSince(was),
@@ -83,6 +88,7 @@ export function beginInputs(
     ];
     return {
       inputs: { ...own, ...fingerprint, images },
+      isOutdated,
       changesSince: (was) => (was.version === version ? changesOf(was) : ["the version of Idemproof"]),
     };
   };

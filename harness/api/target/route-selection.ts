@@ -47,6 +47,7 @@ export function withRouteChoice(scenario: Scenario, chosen: RouteChoice): Scenar
   if (scenario.id !== "journey") return scenario;
   return {
     ...scenario,
+    chosen,
     plan(context) {
       const plan = scenario.plan(context);
       return "length" in plan ? plan.map((step) => (step.do === "related" ? { ...step, chosen } : step)) : plan;

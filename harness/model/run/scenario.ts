@@ -67,6 +67,8 @@ export interface Scenario {
   readonly needs?: readonly Need[];
   /** Only for `fuzz`: the generated sequences that the plan is made of. */
   readonly batch?: Batch;
+  /** Only for `journey`: the routes and trials that its plan has. */
+  readonly chosen?: RouteChoice;
   /** Builds the steps. Called only if all preconditions in `needs` are met. */
   plan(context: PlanContext): Plan;
 }
