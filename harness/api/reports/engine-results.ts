@@ -28,7 +28,7 @@ type ReportedCause = Findings["causes"][number];
 export function allFindings(judgement: Judgement, isKnown?: IsKnown): Findings {
   if (!isOfJourneys(judgement)) return withTraces(operationFindings(judgement), judgement.history);
   const checks = judgement.scenarios.flatMap(({ history, checks }) => (hasRoutes(history) ? checks : []));
-  const ofTrials = routeFindings(checks, isKnown);
+  const ofTrials = routeFindings(checks, isKnown, judgement.history.against);
   const scenarios = judgement.scenarios.filter(({ history }) => !hasRoutes(history));
   const invariants = judgement.invariants.map(({ invariant }) => overall(invariant, scenarios));
   // Lists all violations, because `--known` compares them individually.

@@ -3,8 +3,11 @@
  * after its files have changed.
  */
 import { firstOfEach } from "../../core/grouped.ts";
-import { lineText } from "../../core/source-line.ts";
+import { lineText, type SourceLine } from "../../core/source-line.ts";
 import type { Judgement } from "../../model/judging/judgement.ts";
+import type { ConfirmedTrial } from "../../model/run/recipe.ts";
+import { routeGroupsIn } from "../../model/run/route-group.ts";
+import type { Since } from "../../model/target/selection.ts";
 import type { Stage } from "../../operations/run/stage.ts";
 import { sourceOf } from "../../report/reporters/failures/failure-source.ts";
 import { toldCauses } from "../../report/reporters/failures/told-causes.ts";
@@ -21,6 +24,7 @@ export function withRecordedCode(judgement: Judgement, { target, secrets, journa
     ...toldCauses(report).flatMap((cause) => [sourceOf(cause), ...cause.others.map(({ route }) => route?.source)]),
     ...(report.weakEvidence ?? []).flatMap((one) => one.joins ?? one).map(({ repeat }) => repeat?.source),
     ...(report.since?.unrunWrites ?? []).map(({ file, line }) => [{ file, line }]),
+    ...changedLinesOf(judgement, target.since).map((line) => [line]),
   ];
   const lines = sources.flatMap((source) => source?.[0] ?? []);
   const startedAt = Date.parse(history.run.startedAt);
@@ -29,4 +33,13 @@ export function withRecordedCode(judgement: Judgement, { target, secrets, journa
   if (code.length === 0 || !journal.isWritable) return judgement;
   journal.record({ type: "code", at: now(), code });
   return { ...judgement, history: { ...history, code } };
+}
+
+/** With `--against`: the changed lines in the traces of trials. A new failure names one of them. */
+export function changedLinesOf({ history }: Judgement, since: Pick<Since, "isChanged"> | undefined): SourceLine[] {
+  const trials: readonly ConfirmedTrial[] = routeGroupsIn(history.scenarios).flatMap((group) => group.trials);
+  const lines = trials.flatMap(({ trace }) => trace?.steps.flatMap(({ source = [] }) => source) ?? []);
+  return firstOfEach(lines, lineText).flatMap(({ file, line }) =>
+    since?.isChanged?.({ file, line }) ? { file, line } : [],
+  );
 }

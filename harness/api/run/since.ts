@@ -31,6 +31,7 @@ export async function partsSince(parts: TargetParts, choices: SinceChoices): Pro
   // Import these modules only now, so that a run without `--since` does not load the source code parsers.
   const { changesSince } = await import("../../journeys/changes/git-changes.ts");
   const { routeSelector } = await import("../../journeys/changes/select-routes.ts");
+  const { changedLinesIn } = await import("../../journeys/changes/changed-lines.ts");
   const project = resolve(directory, file.start.directory ?? ".");
   const changes = changesSince(ref, project, flag);
   const inRepository = (path: string): string => relative(changes.root, withoutLinks(resolve(path)));
@@ -51,7 +52,8 @@ export async function partsSince(parts: TargetParts, choices: SinceChoices): Pro
       (folder) => !changes.files.some((one) => one.startsWith(`${folder}/`) && !changes.changed.includes(one)),
     ),
   });
-  const since = { ...selector, asksBase: choices.against !== undefined };
+  const asksBase = choices.against !== undefined;
+  const since = { ...selector, asksBase, ...(asksBase && { isChanged: changedLinesIn(changes) }) };
   const marked = (part: TargetPart): TargetPart => ({ ...part, target: { ...part.target, since } });
   return [marked(first), ...others.map(marked)];
 }

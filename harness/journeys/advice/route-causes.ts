@@ -14,6 +14,7 @@
 import { grouped } from "../../core/grouped.ts";
 import { shellWord } from "../../core/shell-word.ts";
 import type { Check } from "../../model/judging/check.ts";
+import type { BaseComparison } from "../../model/run/base-comparison.ts";
 import { isGenerated } from "../../model/run/generated-plan.ts";
 import { JOURNEY_INVARIANT } from "../../model/run/invariant.ts";
 import { ingredientsOf } from "../../model/run/recipe.ts";
@@ -31,6 +32,7 @@ import { assessmentsOf } from "../judge/counted-trials.ts";
 import { violationsIn } from "../judge/judge-trials.ts";
 import { adviceOf, ledByWorst } from "./cause-lead.ts";
 import { type FailedTrial, failedTrialOf } from "./failed-trial.ts";
+import { asNewFailures, asOldFailure, type Cluster } from "./in-pull-request.ts";
 import { seenIn } from "./repairs/seen.ts";
 import { repairOf } from "./route-advice.ts";
 import { routeRemarks } from "./route-remarks.ts";
@@ -44,22 +46,29 @@ type Cause = NonNullable<Report["causes"]>[number];
  * Lists the violations and their causes.
  * Known and new failures are never merged, so that the report shows each new one in full.
  */
-export function routeFindings(checks: readonly Check[], isKnown?: IsKnown): Findings {
+export function routeFindings(checks: readonly Check[], isKnown?: IsKnown, against?: BaseComparison): Findings {
   const writers = routeGroupsIn(checks.map(({ history }) => history)).map(({ facts }) => facts.route);
   const all = checks
     .flatMap((check) => violationsIn(check).map((violation) => failedTrialOf(check.history, violation)))
     .map((failed, index) => listed(failed, JOURNEY_INVARIANT.id, index + 1, writers));
-  const kinds = [...grouped(all, ({ reported }) => isKnown?.(reported)).values()];
-  const found = kinds.flatMap(causesOf).sort((one, other) => severityOf(one.lead.route) - severityOf(other.lead.route));
+  const clusters = [...grouped(all, ({ reported }) => isKnown?.(reported))].flatMap(([isOld, kind]) => {
+    if (against === undefined) return clustersOf(kind);
+    return isOld ? clustersOf(kind.map(asOldFailure)) : asNewFailures(clustersOf(kind), against);
+  });
+  const found = clusters
+    .map(({ members, followers }) => ({ lead: members[0], cause: causeOf(members, followers) }))
+    .sort((one, other) => severityOf(one.lead.route) - severityOf(other.lead.route));
   // The trace normally belongs to the reproduction steps (`recipe`). If the history has none, attach it to the violation.
-  const shown = new Map(found.map(({ lead, cause }) => [cause.violation, cause.recipe ? lead.reported : traced(lead)]));
+  const leads = found.map(({ lead, cause }) => (cause.recipe ? lead.reported : traced(lead)));
+  const others = clusters.flatMap(({ members, followers }) => [...members.slice(1), ...followers]);
+  const shown = new Map([...others.map(({ reported }) => reported), ...leads].map((one) => [one.id, one]));
   return {
     violations: all.map(({ reported }) => shown.get(reported.id) ?? reported),
     causes: found.map(({ cause }) => cause),
   };
 }
 
-function causesOf(all: readonly Listed[]) {
+function clustersOf(all: readonly Listed[]): readonly Cluster[] {
   const culpritOf = (one: Listed) => all.find((other) => followsFrom(one, other));
   const rootOf = (one: Listed): Listed => {
     const culprit = culpritOf(one);
@@ -73,8 +82,7 @@ function causesOf(all: readonly Listed[]) {
   }
   return clusters.map((members) => {
     const followers = all.filter((one) => culpritOf(one) && members.includes(rootOf(one)));
-    const led = ledByWorst(members);
-    return { lead: led[0], cause: causeOf(led, followers) };
+    return { members: ledByWorst(members), followers };
   });
 }
 

@@ -9,24 +9,30 @@ export const changeFactsSchema = z.strictObject({
   differences: z
     .array(
       z.strictObject({
-        request: z.string().describe("A recorded request, as in `operations` of a route"),
-        lost: texts.describe("What the base does for it, and the branch does not"),
+        route: z.string(),
+        request: z.string().describe("Its request in the test"),
+        lost: texts.describe("What the base does for it, and the branch does otherwise or not at all"),
         added: texts.describe("What only the branch does for it"),
-        failedOnBase: texts.describe("The trials of its route that the base fails too"),
+        failedOnBase: texts.describe("The trials of the route that fail on the base too"),
       }),
     )
     .optional()
-    .describe("How the statements and calls of a failing request differ from those of the base"),
+    .describe("How the statements and calls of the routes in failures differ from those of the base"),
   fixed: z
     .array(z.strictObject({ id: z.string(), route: z.string(), headline: z.string() }))
     .optional()
     .describe("The problems that the base has shown, in trials that the branch passes"),
-  writes: z
-    .array(sourceLine.extend({ route: z.string(), place: z.string() }))
+  places: z
+    .array(sourceLine.extend({ name: z.string() }))
     .optional()
-    .describe("Where each route with a finding writes its tables and makes its calls"),
+    .describe("The code of each question by its name, and of each wrong table or call by its route and its name"),
 });
 
 export type ChangeFacts = z.output<typeof changeFactsSchema>;
 
 export const CHANGE_FACTS = changeFactsSchema.keyof().options;
+
+/** The name in `places` of a table that a route writes, or of a call that it makes. */
+export function placeName(route: string, place: string): string {
+  return `${route}: ${place}`;
+}

@@ -9,6 +9,7 @@ import type { RouteKey } from "./key-checks.ts";
 import type { KeyLife } from "./key-life.ts";
 import type { ObjectStates } from "./object-states.ts";
 import type { BrokenRule } from "./owner-rules.ts";
+import type { PlainStep } from "./plain-steps.ts";
 import type { PairResult } from "./rivals.ts";
 import type { RoleEvidence } from "./role-evidence.ts";
 import type { RouteIdentity } from "./route-identity.ts";
@@ -139,6 +140,8 @@ export interface RouteFacts {
   readonly dueAfter?: string;
   /** The source location that a duplicate executes again. Set if the report asks the user whether that is intended. */
   readonly source?: Source;
+  /** Only with `--against`, and if the trace has all steps of the request. */
+  readonly plainSteps?: readonly PlainStep[];
   /** The test had to be recorded again with the ids that the database gives by default. `init` saves that. */
   readonly needsFixedIds?: true;
   readonly bypassedPolicies?: BypassedPolicies;

@@ -22,6 +22,8 @@ export interface TrialPlan {
   /** The description split into phrases, mostly one per step. Absent in older histories. */
   readonly phrases?: readonly string[];
   readonly steps: readonly ObjectStep[];
+  /** Journeys only: the request whose `plainSteps` this baseline gives. */
+  readonly tracedRequest?: string;
   /** How the events are modified. Default: `plain`. */
   readonly variant?: Variant;
   /**

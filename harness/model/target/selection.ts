@@ -1,6 +1,6 @@
 /** What `run --since` knows about a recording, and which routes it selects. */
 import { z } from "zod";
-import type { Source } from "../../core/source-line.ts";
+import type { Source, SourceLine } from "../../core/source-line.ts";
 import type { ServiceRoute } from "./service-routes.ts";
 import { type UnrunWrite, unrunWriteSchema } from "./unrun-write.ts";
 
@@ -164,6 +164,8 @@ export interface Since extends Pick<Selection, "ref" | "base"> {
   readonly newCalls: NewCalls | undefined;
   /** Set by `--against`: the merge base says whether a failure is old. */
   readonly asksBase?: boolean;
+  /** Set by `--against`: whether the branch has added or changed this line. */
+  readonly isChanged?: (line: SourceLine) => boolean;
   /**
    * The routes that the diff adds to the section `unreached` of a snapshot file. That section lists routes without a
    * test.

@@ -6,8 +6,10 @@ import type { Report, ReportedViolation } from "../report.ts";
 import { scriptNameOf } from "../reported-script.ts";
 import type { ReportedFinding } from "../run-summary-schema.ts";
 import { otherHarmsOf } from "./failures/advice-lines.ts";
+import { defectsText } from "./failures/defects-text.ts";
 import { sourceOf } from "./failures/failure-source.ts";
-import { defectsText, fixedGroupsOf } from "./failures/known-text.ts";
+import { fixedGroupsOf } from "./failures/known-text.ts";
+import { fixedSinceBase } from "./failures/old-problems.ts";
 import { shownFailure } from "./failures/shown-failure.ts";
 import { permitText, plainHeadline, type ToldCause, toldCauses } from "./failures/told-causes.ts";
 
@@ -16,6 +18,9 @@ export function findingsOf(report: Report): ReportedFinding[] {
   const fixed = fixedGroupsOf(report).filter(({ isPartial }) => !isPartial);
   return [
     ...open.map((cause) => ({ ...(cause.number && { number: cause.number }), ...findingOf(cause) })),
+    ...fixedSinceBase(report).map(
+      ({ id, route, headline }): ReportedFinding => ({ id, state: "fixed", headline, routes: [route], statements: [] }),
+    ),
     ...fixed.map(
       ({ id, defects }): ReportedFinding => ({
         id,

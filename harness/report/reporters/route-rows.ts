@@ -164,16 +164,18 @@ export function workText(report: Report): string {
   return trials === undefined ? `${report.attempts} attempts` : counted(trials, "trial");
 }
 
-/** Such as `14 routes: 1 failed, 13 passed`. */
+/** Such as `14 routes: 1 failed, 13 passed`. For a change, leaves out the untested routes that it has not selected. */
 export function routeCounts(report: Report): string {
-  const rows = routeRows(report);
+  const { since, testedRoutes } = report;
+  const isSelected = (route: string): boolean => since?.changed.some((one) => one.route === route) ?? true;
+  const rows = routeRows(report).filter(({ route, count }) => count !== "skip" || isSelected(route));
   const counts = Object.entries(COUNTS).flatMap(([count, word]) => {
     const { length } = rows.filter((one) => one.count === count);
     const isOld = count === "known" && report.against !== undefined;
     return length === 0 ? [] : `${length} ${isOld ? "with old failures" : word}`;
   });
   const all = counted(rows.length, "route");
-  const whole = report.testedRoutes === undefined ? all : `${report.testedRoutes} of ${all} tested`;
+  const whole = testedRoutes === undefined || since ? all : `${testedRoutes} of ${all} tested`;
   return rows.length === 0 ? "no route was tested" : `${whole}: ${counts.join(", ")}`;
 }
 

@@ -1,11 +1,12 @@
 /**
  * Records the traces of journey trials. One trial runs at a time, so all steps until the next trial belong to it,
  * including those of jobs. Only a second play (the confirmation run) can fail, so steps of other plays are dropped to
- * bound the memory.
+ * bound the memory. `--against` also keeps those of one baseline of each route.
  */
 
 import { grouped } from "../../core/grouped.ts";
 import type { Event } from "../../model/run/event.ts";
+import { type PlainStep, plainStepsOf } from "../../model/run/plain-steps.ts";
 import type { ConfirmedTrial } from "../../model/run/recipe.ts";
 import type { RouteGroup } from "../../model/run/route-group.ts";
 import type { Trace, TracedStep } from "../../model/run/trace.ts";
@@ -48,6 +49,8 @@ export class TrialTraces implements Disposable {
   readonly #played: Set<string>;
   /** The recorded plays, by marker. */
   readonly #plays = new Map<string, HeardPlay>();
+  /** The traced baselines, by the name of their request. */
+  readonly #baselines = new Map<string, HeardPlay>();
   readonly #polls = new Set<string>();
   readonly #idleNotes: Disposable | undefined;
   #isIdle = true;
@@ -98,7 +101,8 @@ export class TrialTraces implements Disposable {
         ...(trace && { trace: withHandler(trace, group.facts.route, this.#service.target) }),
       };
     });
-    return { ...group, trials };
+    const plainSteps = this.#plainStepsOf(group.name);
+    return { ...group, trials, ...(plainSteps && { facts: { ...group.facts, plainSteps } }) };
   }
 
   [Symbol.dispose](): void {
@@ -107,6 +111,19 @@ export class TrialTraces implements Disposable {
 
   get #hasSqlite(): boolean {
     return storesOf(this.#service).unseen?.includes("SQLite") ?? false;
+  }
+
+  #plainStepsOf(request: string): readonly PlainStep[] | undefined {
+    const play = this.#baselines.get(request);
+    if (play === undefined) return undefined;
+    const { steps, isCut, hasStatements } = this.#traceOf(play, { changes: [], responses: [] });
+    const [flight] = play.flights.values();
+    const isLate = ({ at, worker, replica }: TracedStep): boolean =>
+      flight === undefined ||
+      worker !== undefined ||
+      at > flight.until ||
+      flight.replica !== (replica ?? flight.replica);
+    return isCut || !hasStatements ? undefined : plainStepsOf(steps, isLate);
   }
 
   #add(heard: Heard): void {
@@ -135,11 +152,12 @@ export class TrialTraces implements Disposable {
     const { trialPlans } = this.#service.state;
     const plan = trialPlans.get(marker);
     this.#marker = marker;
-    if (plan === undefined || plan.kind === "clean") return;
+    if (plan === undefined || (plan.kind === "clean" && plan.tracedRequest === undefined)) return;
     const scenario = { id: marker, from, senders: new Map() };
-    if (this.#played.has(plan.words))
-      this.#plays.set(marker, { number: trialPlans.size, heard: new HeardSteps(), scenario, flights: new Map() });
-    this.#played.add(plan.words);
+    const play = { number: trialPlans.size, heard: new HeardSteps(), scenario, flights: new Map() };
+    if (plan.tracedRequest !== undefined || this.#played.has(plan.words)) this.#plays.set(marker, play);
+    if (plan.tracedRequest === undefined) this.#played.add(plan.words);
+    else this.#baselines.set(plan.tracedRequest, play);
   }
 
   #traceOf({ heard, scenario, flights }: HeardPlay, { heldUntil = 0, changes }: ConfirmedTrial["end"]): Trace {

@@ -4,6 +4,7 @@
  */
 
 import type { Changes, StateDifference } from "../../../model/run/state-changes.ts";
+import { PlayLines } from "../../../service/trace/play-lines.ts";
 import { until } from "../../../service/until.ts";
 import { type ObservedStep, sequenceTrial } from "../../plans/route-plans.ts";
 import { beforeJob, FOUND_JOB, lastLateStepOf, usualPauseMs } from "../background/pauses.ts";
@@ -53,7 +54,9 @@ export async function playFirst(setting: RouteSetting, { ends, lateMs, steps }: 
   const unasked = isOwn || changes.length === 0 ? [] : (await playUntil(setting, [], changes, lateMs)).play.end.changes;
   if (isAlike(setting, changes, unasked))
     return { result: "writes-nothing", reason: "a baseline of it changes nothing" };
-  const second = await playUntil(setting, [requests.main.name], changes, lateMs, { skipsIds: true });
+  // Trace the second play, because the first may also fill caches and open connections.
+  const isTraced = service.target.isCompared === true;
+  const second = await playUntil(setting, [requests.main.name], changes, lateMs, { skipsIds: true, isTraced });
   if (second.play.open.length > 0) return refused(second);
   comparison.learnNoise(second.play.end.changes, changes);
   await learnDoubledCalls(setting, second.play.end.changes, changes);
@@ -113,12 +116,15 @@ async function playUntil(
   sequence: readonly string[],
   expected: Changes,
   lateMs: number,
-  { skipsIds = false, quietMs = 0 } = {},
+  { skipsIds = false, quietMs = 0, isTraced = false } = {},
 ) {
   const { target, plays, comparison } = setting;
   const { gate } = target;
   const beganAt = performance.now();
-  const play = await plays.begin(sequenceTrial("clean", sequence), { skipsIds });
+  const play = await plays.begin(sequenceTrial("clean", sequence, isTraced ? { tracedRequest: setting.name } : {}), {
+    skipsIds,
+  });
+  using _ = isTraced ? PlayLines.of(setting.service)?.during(play.trial.marker) : undefined;
   const readings: Reading[] = [{ at: beganAt, checkpoint: play.base }];
   play.onLook = (at, checkpoint) => readings.push({ at, checkpoint });
   for (const member of sequence) await play.send([member], 0);
