@@ -79,11 +79,14 @@ const INTENDED = { word: "intended", when: "if you intend this change" };
 
 /** Lists a question's answers. If a word would have two meanings, each gets a letter instead, and shows its line. */
 function answersToQuestion(question: Warning): readonly Answer[] {
-  const all = (question.joins ?? [question]).flatMap(({ name = "", choices, repeat, changedRoute }): Answer[] => [
-    ...choices.map((choice) => ({ ...choice, word: wordOf(choice.line), subject: name })),
-    ...(repeat ? [{ word: "later", when: "to let the run pass, and decide later", subject: name }] : []),
-    ...(changedRoute ? [{ ...INTENDED, subject: changedRoute }] : []),
-  ]);
+  const all = (question.joins ?? [question]).flatMap(
+    ({ name = "", choices, repeat, changedRoute, incomplete }): Answer[] => [
+      ...choices.map((choice) => ({ ...choice, word: wordOf(choice.line), subject: name })),
+      ...(repeat ? [{ word: "later", when: "to let the run pass, and decide later", subject: name }] : []),
+      ...(changedRoute ? [{ ...INTENDED, subject: changedRoute }] : []),
+      ...(incomplete ? [{ word: "known", when: "to accept what remains, until you finish it", subject: name }] : []),
+    ],
+  );
   const isUnclear = ({ word, when }: Answer) => !word || all.some((one) => one.word === word && one.when !== when);
   const meanings = [...new Set(all.filter(isUnclear).map(({ when }) => when))];
   const letterOf = ({ when }: Answer): string => (10 + meanings.indexOf(when)).toString(36);

@@ -6,6 +6,7 @@ import { routeListSchema } from "../model/run/route-list.ts";
 import { reportedCrash } from "../model/run/service-crash.ts";
 import { HARM_IDS } from "../model/target/harm.ts";
 import { selectionSchema } from "../model/target/selection.ts";
+import { incompleteRepair } from "./remarks/watched.ts";
 import { stepAtFault } from "./reported-route.ts";
 import { reportedSource } from "./reported-trace.ts";
 
@@ -73,7 +74,11 @@ export const runSummarySchema = z.object({
         })
         .optional()
         .describe("Such questions come first"),
-      accept: z.string().optional().describe("The command that accepts these repeats as today's behaviour"),
+      incomplete: incompleteRepair
+        .extend({ steps: z.array(z.string()).optional().describe("The main steps of the trace") })
+        .optional()
+        .describe("Only with `--against`: the route's repair leaves a surplus"),
+      accept: z.string().optional().describe("The command that accepts these repeats, or what the repair leaves"),
     }),
   ),
   reasons: z.array(z.string()).describe("What else keeps the gate from passing"),

@@ -18,7 +18,7 @@ import { routeGroupsOf } from "../reports/save-snapshots.ts";
 import { shownPath } from "../reports/shown-path.ts";
 import { storedRun } from "../stored-run.ts";
 import { type FoundTarget, targetOfReport } from "../target/target-of-report.ts";
-import { withKnownFailure } from "./known-failure.ts";
+import { remainingFailures, withKnownFailure } from "./known-failure.ts";
 import { withTodaysBehaviour } from "./todays-behaviour.ts";
 
 export interface Decision {
@@ -46,14 +46,19 @@ export async function accept(report: Report, path: string, decisions: readonly D
     );
   const drafts: Drafts = new Map();
   const folder = report.whole?.parts.find(({ name }) => name === "journeys")?.folder ?? "";
-  const needsHistory = decisions.some(({ answer }) => answer.line === undefined && answer.word !== "known");
-  const { judgement } = needsHistory ? await storedRun(join(dirname(path), folder, "history.ndjson")) : {};
+  const needsHistory = decisions.some(
+    ({ answer, finding }) => answer.line === undefined && (answer.word !== "known" || "question" in finding),
+  );
+  const stored = needsHistory ? await storedRun(join(dirname(path), folder, "history.ndjson")) : undefined;
+  const { judgement } = stored ?? {};
   for (const { finding, answer, reason } of decisions) {
     if (answer.line !== undefined) await addSetting(drafts, target, answer.line, reason);
-    else if (answer.word === "known" && "failure" in finding) {
+    else if (answer.word === "known") {
       const [file = join(target.directory, KNOWN_FILE)] = knownPathsOf(target);
-      const text = withKnownFailure(file, await textOf(drafts, file), report, finding.failure, reason);
-      drafts.set(file, Buffer.from(text));
+      // The saved report has a question in place of the failures of an incomplete repair. The history still has them.
+      const whole = "failure" in finding ? report : (stored?.report ?? report);
+      for (const failure of "failure" in finding ? [finding.failure] : remainingFailures(whole, answer.subject))
+        drafts.set(file, Buffer.from(withKnownFailure(file, await textOf(drafts, file), whole, failure, reason)));
       if (target.file.known === undefined) await addSetting(drafts, target, `known: ${KNOWN_FILE}`, KNOWN_KEY_COMMENT);
     } else {
       const groups = judgement ? routeGroupsOf(judgement) : [];

@@ -5,7 +5,8 @@ import { knownFileOf } from "../../report/known.ts";
 import { type KnownFile, knownFileText } from "../../report/known-file.ts";
 import { reportsIn } from "../../report/parts/report-parts.ts";
 import type { Report } from "../../report/report.ts";
-import type { ToldCause } from "../../report/reporters/failures/told-causes.ts";
+import { type ToldCause, toldCauses } from "../../report/reporters/failures/told-causes.ts";
+import { hasAny } from "../../report/without-withheld.ts";
 import { knownIn } from "../reports/report-file.ts";
 
 /** `text` is the content of the file at `path`, if any. `note` comes first in each entry, so reviewers see it. */
@@ -23,4 +24,10 @@ export function withKnownFailure(
   const added: KnownFile = { format: 1, failures, tried: ofFailures(tried), routes: ofFailures(routes), checked };
   if (text === undefined) return knownFileText(knownFileOf([added]));
   return withCommentsOf(text, knownFileText(knownFileOf([knownIn(path, text), added])));
+}
+
+/** The failures that the incomplete repair of a route leaves. */
+export function remainingFailures(report: Report, route: string): readonly ToldCause[] {
+  const { failures = [] } = report.against?.incomplete?.find((one) => one.route === route) ?? {};
+  return toldCauses(report).filter((cause) => hasAny(cause, failures));
 }

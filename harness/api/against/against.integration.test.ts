@@ -138,13 +138,14 @@ test("a run without a finding does not build the base", async () => {
   expect([(await run()).code, hasBuiltBase()]).toEqual([0, false]);
 });
 
-test("a finding stays if the base does not start, and the output says why", async () => {
-  const { write, run } = await repository({ "server.cjs": `${SERVER}}` });
+test("a finding is inconclusive if the base does not start, and the output says why", async () => {
+  const { write, run, report } = await repository({ "server.cjs": `${SERVER}}` });
   write("server.cjs", SERVER);
   expect(await run()).toMatchObject({
-    code: 1,
+    code: 3,
     stdout: expect.stringMatching(/^not compared: the base does not start/m),
   });
+  expect(report("junit.xml")).not.toContain("<failure");
 });
 
 test("the base never runs what was built from the branch", async () => {
@@ -153,7 +154,7 @@ test("the base never runs what was built from the branch", async () => {
     "smoke.mjs": smokeOf(FEE),
   });
   for (const file of ["server.cjs", "dist/server.cjs"]) write(file, brokenFees());
-  expect(await run()).toMatchObject({ code: 1, stdout: expect.stringContaining("the base does not start") });
+  expect(await run()).toMatchObject({ code: 3, stdout: expect.stringContaining("the base does not start") });
 });
 
 test("the base is built with the packages of the branch, in a sandbox that protects them", async () => {
@@ -191,8 +192,7 @@ test("a base that lacks a route of the new test runs its own", async () => {
   });
   write("server.cjs", harmless(brokenFees()));
   write("smoke.mjs", smokeOf(FEE, CASH));
-  const lines =
-    /^failed: POST \/fees.*\nnot compared: POST \/fees .*\nold: POST \/tips.*\nnote: the base ran its own test/m;
+  const lines = /^new: POST \/fees.*\nold: POST \/tips.*\nnote: the base ran its own test/m;
   expect(await run()).toMatchObject({ code: 1, stdout: expect.stringMatching(lines) });
 });
 
@@ -240,6 +240,29 @@ test.each([
     code: 1,
     stdout: expect.stringContaining("POST /dues: was safe, now runs again"),
   });
+});
+
+test("a snapshot that lacks a repair does not let the branch undo it", async () => {
+  const safe = SERVER.replace('add("dues", crypto.randomUUID())', 'add("dues", "one")');
+  const { write, run } = await repository({
+    "server.cjs": safe,
+    "smoke.mjs": smokeOf(DUE),
+    "smoke.routes.yaml": "POST /dues: accepted\nlogs: []\n",
+  });
+  write("server.cjs", SERVER);
+  const stdout = expect.stringContaining("POST /dues: was safe, now runs again");
+  expect(await run()).toMatchObject({ code: 1, stdout });
+});
+
+test("a guard that loses a race is a question, and its `accept` command lets the next run pass", async () => {
+  const { write, directory } = await repository({ "smoke.mjs": smokeOf(DUE) });
+  const run = () => idemproof(["run", "target.yaml", "--quick", "--only", "race", "--against", "main"], { directory });
+  write("server.cjs", SERVER.replace('add("dues"', '(await pool.query("select * from dues")).rowCount || $&'));
+  const { code, stdout } = await run();
+  expect([code, stdout]).toEqual([3, expect.stringMatching(/^question: the repair of POST \/dues is incomplete/m)]);
+  const [, words = ""] = / (accept \d+ \w+)$/m.exec(stdout) ?? [];
+  expect(await idemproof(words.split(" "), { directory })).toMatchObject({ code: 0 });
+  expect(await run()).toMatchObject({ code: 0 });
 });
 
 test("Ctrl-C while the base runs gives no pass, and leaves no folder and no process", async () => {

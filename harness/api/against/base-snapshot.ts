@@ -1,10 +1,13 @@
-/** Uses the merge base's behaviour as the snapshot for routes whose saved entry is missing or does not fit the test. */
+/** Uses the merge base's behaviour as the snapshot for routes whose saved entry is missing, or may be outdated. */
 import { isDeepStrictEqual } from "node:util";
-import { snapshotObstacles } from "../../journeys/judge/scorecard.ts";
+import { openCellsOf, snapshotObstacles } from "../../journeys/judge/scorecard.ts";
+import type { Judgement } from "../../model/judging/judgement.ts";
 import { observedSnapshot } from "../../model/run/observed-snapshot.ts";
-import type { RouteGroup } from "../../model/run/route-group.ts";
+import { type RouteGroup, routeGroupsIn } from "../../model/run/route-group.ts";
 import { type JourneyFile, plainRoute } from "../../model/target/journeys.ts";
 import type { DescribedTarget } from "../../model/target/target.ts";
+import { groupsOf, type Judged } from "./base-work.ts";
+import type { OldFindings } from "./old-findings.ts";
 
 type Snapshot = ReturnType<typeof observedSnapshot>;
 
@@ -19,8 +22,24 @@ export function unsavedRoutes(groups: readonly RouteGroup[], { file }: Described
 }
 
 /**
- * Returns the target with the repeats and states of the base in its snapshots. Both lists have the same routes. Returns
- * undefined if the branch behaves as the base does, because that snapshot would then change no verdict.
+ * Lists the routes that the change may affect, and that are saved as `runs again`. A repair since then would be missing
+ * in the snapshot, and the branch could undo it unnoticed.
+ */
+export function routesSavedAsUnsafe({ history }: Judgement, { file }: DescribedTarget): readonly string[] {
+  const groups = routeGroupsIn(history.scenarios);
+  const routes = (history.selections ?? []).flatMap(({ journey, selection: { firstPass, repeated = [] } }) => {
+    const { saved = {}, routes: answers = {} }: Partial<JourneyFile> = file.journeys?.[journey] ?? {};
+    const own = groups.filter(({ facts }) => facts.journey === journey && !facts.answer && !facts.isUnfinished);
+    const unanswered = repeated.filter((route) => !Object.keys(answers).map(plainRoute).includes(plainRoute(route)));
+    const affected = [...own.map(({ facts }) => facts.route), ...(firstPass?.length ? unanswered : [])];
+    return affected.filter((route) => saved[plainRoute(route)]?.includes("runs-again"));
+  });
+  return [...new Set(routes)];
+}
+
+/**
+ * Returns the target with the repeats and states of the base in its snapshots. A route without a group on the branch
+ * behaves as it is saved. Returns undefined if that snapshot would change no verdict.
  */
 export function withBaseSnapshot(
   target: DescribedTarget,
@@ -31,7 +50,8 @@ export function withBaseSnapshot(
     const snapshotOf = (all: readonly RouteGroup[]) =>
       observedSnapshot(all.filter(({ facts }) => facts.journey === name));
     const before = snapshotOf(ofBase);
-    if (!differs(snapshotOf(ofBranch), before)) return [];
+    const now = snapshotOf(ofBranch);
+    if (!differs({ ...now, saved: { ...journey.saved, ...now.saved } }, before)) return [];
     const [saved, states] = [
       { ...journey.saved, ...before.saved },
       { ...journey.states, ...before.states },
@@ -42,9 +62,24 @@ export function withBaseSnapshot(
   return changed.length === 0 ? undefined : { ...target, file: { ...target.file, journeys } };
 }
 
-/** Compares only the repeats and steps that both have. */
+/**
+ * Also counts as old each obstacle whose only cause is a snapshot that is missing, or does not fit the test. Cells that
+ * the saved states leave undecided are added only if `withStates` is set: the branch behaves as the base does.
+ */
+export function withoutMisfits(old: OldFindings, branch: Judged, withStates: boolean): OldFindings {
+  const cells = groupsOf(branch).flatMap((group) =>
+    openCellsOf(group).flatMap(({ situation, isOfSnapshot }) =>
+      withStates && isOfSnapshot ? { route: group.facts.route, situation } : [],
+    ),
+  );
+  const reasons = (branch.report.routes ?? []).flatMap(({ ofSnapshot = [] }) => ofSnapshot);
+  return { ...old, cells: [...old.cells, ...cells], reasons: [...new Set([...old.reasons, ...reasons])] };
+}
+
+/** Compares only the repeats and steps that both have. A repeat that runs again on the base cannot get worse. */
 function differs(now: Snapshot, before: Snapshot): boolean {
-  const old = entriesOf(before);
+  const safe = Object.entries(before.saved).filter(([, all]) => all.some((one) => one !== "runs-again"));
+  const old = entriesOf({ ...before, saved: Object.fromEntries(safe) });
   return [...entriesOf(now)].some(([key, value]) => old.has(key) && !isDeepStrictEqual(old.get(key), value));
 }
 

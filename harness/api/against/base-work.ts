@@ -1,8 +1,14 @@
 /** Chooses what the merge base must play: the failed trials of the branch, and its undecided cells. */
+
+import { distinctOutcomesOf } from "../../journeys/judge/same-harm.ts";
 import { cellsOf, openCellsOf } from "../../journeys/judge/scorecard.ts";
+import { guessedKeyQuestions } from "../../model/judging/guessed-keys.ts";
 import type { Judgement } from "../../model/judging/judgement.ts";
+import type { SavedTrial } from "../../model/run/route-choice.ts";
 import { type RouteGroup, routeGroupsIn } from "../../model/run/route-group.ts";
 import type { Scenario } from "../../model/run/scenario.ts";
+import type { SituationId } from "../../model/run/scorecard.ts";
+import { situationOfTrial } from "../../model/run/trial-situation.ts";
 import type { KnownFile } from "../../report/known-file.ts";
 import { isKnownIn } from "../../report/known-routes.ts";
 import type { Report } from "../../report/report.ts";
@@ -16,20 +22,24 @@ export interface Judged {
 /** How often the base plays a trial. A failure that depends on timing may not show the first time. */
 const TIMES = 2;
 
-interface Wanted {
+export interface Wanted {
   /** The scenarios of the branch's run. */
   readonly scenarios: readonly Scenario[];
   readonly known: readonly KnownFile[];
   /** The routes whose repeats and states the base must show. */
   readonly unsaved: readonly string[];
+  /** The routes whose plain repeat the base must show. */
+  readonly repeated: readonly string[];
 }
 
 export async function baseWorkOf(
   { judgement, report }: Judged,
-  { scenarios, known, unsaved }: Wanted,
+  { scenarios, known, unsaved, repeated }: Wanted,
 ): Promise<readonly Scenario[]> {
+  // The question about a provider's keys does not say which scenario has raised it.
+  const asksAboutKeys = guessedKeyQuestions(judgement.history).length > 0;
   const open = report.scenarios.flatMap(({ id, verdict }) =>
-    verdict === "fail" || verdict === "inconclusive" ? id : [],
+    verdict === "fail" || verdict === "inconclusive" || (asksAboutKeys && verdict === "pass") ? id : [],
   );
   if (!judgement.history.run?.groupKinds?.includes("journey"))
     return open.length > 0 ? scenarios.filter(({ id }) => open.includes(id)) : scenarios.slice(0, 1);
@@ -42,9 +52,11 @@ export async function baseWorkOf(
     const needed = own.flatMap(({ situation, needsTrials }) => (needsTrials ? situation : []));
     // An obstacle to a pass, such as a late write, may come from any trial. So the base plays all tested cells too.
     const played = group.obstacles.some((one) => one !== missingSnapshot) ? cellsOf(group) : [];
-    const situations = [...needed, ...played.flatMap(({ situation, trials }) => (trials.length > 0 ? situation : []))];
+    const tested = played.flatMap(({ situation, trials }) => (trials.length > 0 ? situation : []));
+    const isFailing = trials.some(({ request }) => request === group.name);
+    const situations = [...new Set([...needed, ...tested, ...(isFailing ? besideFailures(group) : [])])];
     return [
-      ...(own.length > 0 || group.obstacles.length > 0 ? [{ route, situations }] : []),
+      ...(own.length + situations.length + group.obstacles.length > 0 ? [{ route, situations }] : []),
       ...lostRoutes.map((lost) => ({ route: lost.route, situations: [] })),
     ];
   });
@@ -57,17 +69,35 @@ export async function baseWorkOf(
   );
   const again = {
     // List each trial as a separate failure, because it counts as old only if that same trial fails on the base.
-    failures: trials.map((trial) => [{ ...trial, cells: trial.cells.slice(0, 1) }]),
+    failures: trials.map((trial) => [{ ...trial, cells: cellsInPlaceOf(trial) }]),
     checkedRoutes: keyed,
     cells: [
       ...cells,
-      ...spares.map((route) => ({ route, situations: [] })),
+      ...[...spares, ...repeated].map((route) => ({ route, situations: [] })),
       ...unsaved.map((route) => ({ route, situations: ["retry" as const] })),
     ],
     journeys: [...new Set([...selections, ...groups.map(({ facts }) => facts)].map(({ journey }) => journey))],
     times: TIMES,
   };
   return await recheckScenario(again, checks);
+}
+
+/** The cells that the base plays if it lacks the trial. A quick run has errors in place of most kills. */
+function cellsInPlaceOf({ cells: [own], plan }: SavedTrial): readonly SituationId[] {
+  if (own === undefined) return [];
+  return own === "crash" && plan.kind === "fault" ? [own, "errors"] : [own];
+}
+
+/**
+ * The cells of what a failure may hide: other harm in a play that was not confirmed, and a doubt about a provider. The
+ * history has no plan of such a play.
+ */
+function besideFailures(group: RouteGroup): readonly SituationId[] {
+  const unconfirmed = distinctOutcomesOf(group).flatMap(({ trial }) => (trial.end.isSecondPlay ? [] : trial));
+  const doubted = group.trials.filter(
+    ({ kind, end }) => kind !== "clean" && (end.unknownCall || end.droppedCalls?.length || end.mergedCalls?.length),
+  );
+  return [...unconfirmed, ...doubted].map((trial) => situationOfTrial(group, trial));
 }
 
 /** The recorded requests of one route, or of all. */

@@ -8,6 +8,7 @@ import { comparedWith, knownFileOf } from "../../report/known.ts";
 import type { KnownFile } from "../../report/known-file.ts";
 import type { Report } from "../../report/report.ts";
 import { isUnchanged } from "../../report/reporters/selection-lines.ts";
+import { withoutWithheld } from "../../report/without-withheld.ts";
 import { ownCommand } from "../own-command.ts";
 import { readKnown } from "../reports/report-file.ts";
 import { shownPath } from "../reports/shown-path.ts";
@@ -48,5 +49,5 @@ export function unusedKnownNotes({ file }: Pick<KnowingTarget, "file">, command:
 
 export function withKnown(report: Report, earlier: readonly KnownFile[] | undefined): Report {
   if ((earlier === undefined && report.against === undefined) || isUnchanged(report)) return report;
-  return { ...report, known: comparedWith(report, earlier ?? []) };
+  return withoutWithheld({ ...report, known: comparedWith(report, earlier ?? []) });
 }

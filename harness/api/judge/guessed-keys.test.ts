@@ -12,7 +12,7 @@ import { reportOf } from "../reports/run-report.ts";
 import { judgeRun } from "./judge-run.ts";
 
 const [CHARGE, REFUND] = ["POST /charges at bank", "POST /refunds at bank"];
-const BASE = { ref: "main", base: "abc", notes: [] };
+const BASE = { ref: "main", base: "abc", gaps: [], notes: [] };
 
 function askedIn(judgement: Judgement) {
   return numberedQuestions(reportOf(judgement)).map(({ question, answers }) => [
@@ -51,7 +51,7 @@ test.each([
   const judged = (judgement: Judgement) => ({ judgement, report: reportOf(judgement) });
   const routes = [dropping("POST /pay", CHARGE)];
   const base = judged(judgementOfRoutes([dropping("POST /pay", ...ofBase)]));
-  const against = { ...BASE, ...oldFindings(judged(judgementOfRoutes(routes)), base, false) };
+  const against = { ...BASE, ...oldFindings(judged(judgementOfRoutes(routes)), base) };
   expect(judgementOfRoutes(routes, [], false, [{ type: "compared", at: 0, against }]).result).toBe(result);
 });
 

@@ -13,9 +13,6 @@ import { keyLifeQuestions } from "./key-life-questions.ts";
 import { providerQuestions } from "./provider-doubts.ts";
 import { recoveryQuestions } from "./recovery-question.ts";
 import { callQuestions, routeQuestions } from "./repeat-question.ts";
-import { writesOfRepeat } from "./right-ends.ts";
-import { routeJudge } from "./route-judge.ts";
-import { weighedTrials } from "./weighed-trials.ts";
 
 /** One question for each table, column, call, or route with an unclear role, unless a failure proves its harm. */
 export function roleQuestions({ scenarios }: Pick<RunHistory, "scenarios">): readonly Question[] {
@@ -35,7 +32,7 @@ export function roleQuestions({ scenarios }: Pick<RunHistory, "scenarios">): rea
   );
 }
 
-function aboutCalls(group: RouteGroup): readonly Question[] {
+export function aboutCalls(group: RouteGroup): readonly Question[] {
   return [...callQuestions(group), ...providerQuestions(group)];
 }
 
@@ -72,30 +69,5 @@ export function questionReasons(history: RunHistory): readonly string[] {
     ...(isStrict && namesOf(recoveryQuestions(groups)).length > 0
       ? ["Idemproof cannot tell whether missing work comes back: answer the question with one of its lines"]
       : []),
-  ];
-}
-
-/**
- * Lists what the route's questions are about. Two runs ask the same question only if `name` and `subject` are equal.
- * `withFailures` adds what has failed, because a failure that becomes a question is not a regression.
- */
-export function askedSubjectsOf(
-  group: RouteGroup,
-  withFailures: boolean,
-): readonly { name: string; subject: string }[] {
-  const ofRepeat = routeQuestions(group);
-  const questions = [...ofRepeat, ...aboutCalls(group), ...promiseQuestions([group])];
-  const booked = routeJudge.bookingsIn(
-    group,
-    writesOfRepeat(group).map(({ change }) => change),
-  );
-  const sites = weighedTrials(group).flatMap(({ wrong, harm }) => [
-    ...wrong.flatMap(({ site, isProof }) => (withFailures || !isProof ? site : [])),
-    ...(withFailures && harm ? [group.facts.route] : []),
-  ]);
-  return [
-    ...questions.map(({ name }) => ({ name, subject: "" })),
-    ...ofRepeat.flatMap(({ name }) => booked.map(({ place }) => ({ name, subject: place }))),
-    ...sites.map((name) => ({ name, subject: "a trial" })),
   ];
 }

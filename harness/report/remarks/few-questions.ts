@@ -21,12 +21,13 @@ export function withFewQuestions(warnings: readonly Warning[], watched: Report["
   const ranked = singleQuestions(warnings).toSorted((one, other) => isOfBackground(one) - isOfBackground(other));
   let topics: readonly Topic[] = [
     ...grouped(
-      ranked.filter(({ repeat, changedRoute }) => !repeat && !changedRoute),
+      ranked.filter(({ repeat, changedRoute, incomplete }) => !repeat && !changedRoute && !incomplete),
       (one) => subjectOf(one, tables),
     ).values(),
   ];
   while (topics.length > QUESTIONS_MAX) topics = withOneFewer(topics);
   return [
+    ...ranked.filter(({ incomplete }) => incomplete),
     ...ranked.filter(({ changedRoute }) => changedRoute),
     ...ranked.filter(({ repeat }) => repeat?.likely),
     ...topics.map(joinedQuestion),

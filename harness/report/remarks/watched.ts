@@ -71,6 +71,13 @@ const askedRepeat = z.strictObject({
     .describe("Only for a likely defect: the first request marks a row, and the repeat ignores that mark"),
 });
 
+export const incompleteRepair = z.strictObject({
+  improved: z.string(),
+  remains: z.array(z.string()).describe("What still goes wrong, the worst first"),
+  repair: z.strictObject({ title: z.string(), text: z.string() }).describe("How to finish"),
+  source: reportedSource.optional(),
+});
+
 const singleWarningSchema = z.strictObject({
   /** The table or column in question. Left out for other warnings, and by older releases. */
   name: z.string().optional(),
@@ -78,6 +85,10 @@ const singleWarningSchema = z.strictObject({
   changedRoute: z.string().optional().describe("It asks about this route, which differs from the snapshot"),
   column: z.string().optional().describe("For a question about a route: the column that its repeat changes again"),
   repeat: askedRepeat.optional().describe("Only if the question is whether a repeat may run again"),
+  incomplete: incompleteRepair
+    .extend({ trace: reportedTrace.optional() })
+    .optional()
+    .describe("Only with `--against`, if the question is about a repair that leaves a surplus"),
   /** The harms that stay undecided until the target file answers this question, if any. */
   harms: z.array(z.enum(HARM_IDS)).readonly().optional(),
   message: z.string(),

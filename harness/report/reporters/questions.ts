@@ -3,7 +3,9 @@
  * prints them in full.
  */
 
+import { sourceText } from "../../core/source-line.ts";
 import type { Report } from "../report.ts";
+import type { ReportedTrace } from "../reported-trace.ts";
 import { traceLines } from "./failures/trace-text.ts";
 import { repeatTable, shownChoices } from "./repeat-table.ts";
 
@@ -22,8 +24,15 @@ export function singleQuestions(warnings: readonly Warning[] = []): readonly War
   return warnings.filter(isQuestion).flatMap((one) => one.joins ?? one);
 }
 
-/** Explains why a repeat is a likely defect, and how to repair it. The result is empty for any other question. */
-export function likelyFacts({ repeat }: Warning): readonly (readonly [label: string, text: string])[] {
+/** Explains a likely defect or an incomplete repair, and what to change. The result is empty for any other question. */
+export function likelyFacts({ repeat, incomplete }: Warning): readonly (readonly [label: string, text: string])[] {
+  if (incomplete)
+    return [
+      ["improved", incomplete.improved],
+      ...incomplete.remains.map((text) => ["still wrong", text] as const),
+      ...(incomplete.source ? [["code", sourceText(incomplete.source)] as const] : []),
+      ["to finish", `${incomplete.repair.title}. ${incomplete.repair.text}`],
+    ];
   if (repeat?.likely === undefined) return [];
   const { sign, repair } = repeat.likely;
   return [
@@ -33,10 +42,20 @@ export function likelyFacts({ repeat }: Warning): readonly (readonly [label: str
   ];
 }
 
+/** The trace of a likely defect, or of the worst that an incomplete repair leaves. */
+export function traceOfQuestion({ repeat, incomplete }: Warning): ReportedTrace | undefined {
+  return (incomplete ?? repeat?.likely)?.trace;
+}
+
+/** How many of the `likelyFacts` come before the evidence. The others say what to change. */
+export function leadingFactCount(question: Warning): number {
+  return question.incomplete ? likelyFacts(question).length - 1 : 1;
+}
+
 /** Formats a question with its evidence. Below it are the possible answers, as lines to add to the target file. */
 export function questionLines(question: Warning, number?: number): readonly string[] {
   const facts = likelyFacts(question).map(([label, text]) => `${label}: ${text}`);
-  const details = [...facts.slice(0, 1), ...evidenceLines(question), ...facts.slice(1)];
+  const details = facts.toSpliced(leadingFactCount(question), 0, ...evidenceLines(question));
   return [
     `question: ${question.message}${numberText(number)}`,
     ...details.map((line) => `  ${line}`),
@@ -62,7 +81,7 @@ export function answerLines(answers: Warning["choices"], width = Infinity): read
  * request again.
  */
 export function evidenceLines(question: Warning): readonly string[] {
-  const trace = question.repeat?.likely?.trace;
+  const trace = traceOfQuestion(question);
   if (trace) return traceLines(trace);
   const rows = repeatTable(question);
   const widths = (rows[0] ?? []).map((_, at) => Math.max(...rows.map((row) => row[at]?.length ?? 0)));

@@ -8,6 +8,7 @@ import { resultOf } from "./failures/known-text.ts";
 import { limitText } from "./failures/told-causes.ts";
 import { findingsOf, stepsOf } from "./findings.ts";
 import { openBesideScorecard } from "./gaps/open-scenarios.ts";
+import type { Warning } from "./questions.ts";
 import { remarksOf } from "./remarks.ts";
 
 export const SUMMARY = "summary.json";
@@ -49,8 +50,8 @@ export function summaryText(summary: RunSummary): string {
 function questionOf({ number, question }: NumberedQuestion, report: Report): RunSummary["questions"][number] {
   const { message, choices, joins = [question] } = question;
   const likely = question.repeat?.likely;
-  const accept =
-    question.repeat && !likely && (acceptCommandOf(report, number, "later") ?? `idemproof accept ${number} later`);
+  const word = question.incomplete ? "known" : question.repeat && !likely && "later";
+  const accept = word && (acceptCommandOf(report, number, word) ?? `idemproof accept ${number} ${word}`);
   const repeats = joins.flatMap(({ name = "", repeat }) =>
     repeat ? { route: name, effect: repeat.effect, code: repeat.source } : [],
   );
@@ -60,8 +61,13 @@ function questionOf({ number, question }: NumberedQuestion, report: Report): Run
     answers: choices,
     ...(repeats.length > 0 && { repeats }),
     ...(likely && { likelyDefect: { sign: likely.sign, repair: likely.repair, steps: stepsOf(likely) } }),
+    ...(question.incomplete && { incomplete: withSteps(question.incomplete) }),
     ...(accept && { accept }),
   };
+}
+
+function withSteps({ trace, ...rest }: NonNullable<Warning["incomplete"]>) {
+  return { ...rest, steps: stepsOf({ trace }) };
 }
 
 /** The reason of each dash, and the remarks on what the run has checked only in part. */

@@ -68,10 +68,15 @@ export class Recheck {
         if (!trial.plan.isOfRules) await route.run.tryBaselineBreaches();
         if (!(await this.#prepare(route, trial))) return;
         for (let left = this.#saved.times; left > 0 && !hasFailed; left -= 1)
-          hasFailed = await failsAgain(route.run, trial);
+          hasFailed = (await failsAgain(route.run, trial)) && this.#settles(route, trial);
       });
     }
     return hasFailed;
+  }
+
+  /** The base of `--against` must show the same harm. If it shows another, a further trial of the cell may have it. */
+  #settles({ run }: JourneyRoute, { plan, wrong }: SavedTrial): boolean {
+    return this.#saved.cells === undefined || run.findings.hasFailedAs(run.player.named(plan), wrong);
   }
 
   async #prepare(route: JourneyRoute, trial: SavedTrial): Promise<boolean> {

@@ -7,7 +7,7 @@ import type { VNode } from "preact";
 import { answerCommands, type NumberedQuestion, numberedQuestions } from "../../numbered.ts";
 import type { Report } from "../../report.ts";
 import { capitalized } from "../capitalized.ts";
-import { likelyFacts, type Warning } from "../questions.ts";
+import { likelyFacts, traceOfQuestion, type Warning } from "../questions.ts";
 import { repeatTable, shownChoices } from "../repeat-table.ts";
 import { TraceView } from "./failures/trace-view.tsx";
 import { Table } from "./table.tsx";
@@ -34,7 +34,7 @@ function Question({
   isFirst: boolean;
 }): VNode {
   const { question, number } = numbered;
-  const trace = question.repeat?.likely?.trace;
+  const trace = traceOfQuestion(question);
   const commands = answerCommands(report, numbered);
   const choices = commands.length > 0 ? commands : shownChoices(question);
   return (
@@ -42,14 +42,14 @@ function Question({
       <strong>{`Question [${number}]: `}</strong>
       {question.message}
       {likelyFacts(question).map(([label, text]) => (
-        <p key={label}>
+        <p key={text}>
           <strong>{`${capitalized(label)}: `}</strong>
           {text}
         </p>
       ))}
       {trace && (
         <details open={isFirst}>
-          <summary>The request and its repeat</summary>
+          <summary>{question.incomplete ? "What still goes wrong" : "The request and its repeat"}</summary>
           <TraceView trace={trace} />
         </details>
       )}

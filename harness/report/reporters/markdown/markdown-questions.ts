@@ -2,7 +2,7 @@
 import { answerCommands, numberedQuestions } from "../../numbered.ts";
 import type { Report } from "../../report.ts";
 import { traceLines } from "../failures/trace-text.ts";
-import { likelyFacts, numberText, type Warning } from "../questions.ts";
+import { likelyFacts, numberText, traceOfQuestion, type Warning } from "../questions.ts";
 import { repeatTable, shownChoices } from "../repeat-table.ts";
 import { block } from "./markdown-cause.ts";
 import { cell } from "./markdown-cell.ts";
@@ -11,7 +11,7 @@ import { MARKS } from "./markdown-scorecard.ts";
 export function questionsMarkdown(report: Report): readonly string[] {
   return numberedQuestions(report).flatMap((finding) => {
     const { question, number } = finding;
-    const trace = question.repeat?.likely?.trace;
+    const trace = traceOfQuestion(question);
     const commands = answerCommands(report, finding).flatMap(({ when, line }) => [`# ${when}`, line]);
     return [
       `- ${MARKS.inconclusive} question: ${cell(question.message + numberText(number))}`,

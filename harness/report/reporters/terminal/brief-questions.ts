@@ -5,7 +5,15 @@ import { answerCommands, type NumberedQuestion } from "../../numbered.ts";
 import type { Report } from "../../report.ts";
 import { codeLines, excerptIn } from "../failures/code-lines.ts";
 import { traceLines } from "../failures/trace-text.ts";
-import { answerLines, evidenceLines, likelyFacts, numberText, type Warning } from "../questions.ts";
+import {
+  answerLines,
+  evidenceLines,
+  leadingFactCount,
+  likelyFacts,
+  numberText,
+  traceOfQuestion,
+  type Warning,
+} from "../questions.ts";
 import { shownChoices } from "../repeat-table.ts";
 import { shorterTraces } from "./brief-failures.ts";
 import { few } from "./brief-notes.ts";
@@ -30,21 +38,23 @@ export function briefQuestion(
 ): Lines {
   const { question } = finding;
   const facts = likelyFacts(question).map(([label, text]) => paragraph(`${label}: ${text}`, width, "  "));
-  const isLikely = question.repeat?.likely !== undefined;
+  const isLikely = facts.length > 0;
   const evidence = isLikely
     ? hasTrace
       ? shortTrace(question, width)
       : []
     : few(evidenceLines(question), TABLE_LINES_MAX, "route");
   const unrun = report.since?.unrunWrites?.find((one) => lineText(one) === question.name);
-  const code = question.joins ? [] : codeLines(excerptIn(report.code, unrun ?? question.repeat?.source?.[0]));
+  const code = question.joins
+    ? []
+    : codeLines(excerptIn(report.code, unrun ?? (question.incomplete ?? question.repeat)?.source?.[0]));
   const commands = answerCommands(report, finding);
   return [
     ...questionHead(finding, width, colors),
-    ...(facts[0] ?? []),
+    ...facts.slice(0, leadingFactCount(question)).flat(),
     ...code.map((line) => colors.dim(truncated(`    ${line}`, (width ?? LINE_CHARACTERS_MAX) - 1))),
     ...evidence.map((line) => `  ${line}`.trimEnd()),
-    ...facts.slice(1).flat(),
+    ...facts.slice(leadingFactCount(question)).flat(),
     // Without a target file, there is nothing for `accept` to edit.
     ...answerLines(commands.length > 0 ? commands : shownChoices(question), width),
   ];
@@ -54,8 +64,9 @@ export function questionHead({ question, number }: NumberedQuestion, width: numb
   return paragraph(`question: ${question.message}${numberText(number)}`, width).map(colors.yellow);
 }
 
-function shortTrace({ repeat }: Warning, width = LINE_CHARACTERS_MAX): Lines {
-  for (const trace of repeat?.likely?.trace ? shorterTraces(repeat.likely.trace) : []) {
+function shortTrace(question: Warning, width = LINE_CHARACTERS_MAX): Lines {
+  const whole = traceOfQuestion(question);
+  for (const trace of whole ? shorterTraces(whole) : []) {
     const lines = traceLines(trace, undefined, width - 2);
     if (lines.length <= TRACE_LINES_MAX) return lines;
   }

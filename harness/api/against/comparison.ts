@@ -1,0 +1,43 @@
+/** Sorts the findings of the branch: old, not compared, or the rest of an incomplete repair. All others are new. */
+import type { BaseComparison } from "../../model/run/base-comparison.ts";
+import { isAmong } from "../../report/known-defects.ts";
+import { groupsOf, type Judged } from "./base-work.ts";
+import { incompleteRepairs } from "./incomplete-repairs.ts";
+import { type OldFindings, oldFindings } from "./old-findings.ts";
+
+type Comparison = OldFindings & Pick<BaseComparison, "gaps" | "uncompared" | "incomplete">;
+
+const NOTHING_OLD = { failures: [], questions: [], cells: [], scenarios: [], reasons: [] };
+
+/** Returns the base if it has played all its trials, or else the reason why it has not. */
+export function wholeResult(base: Judged | string): Judged | string {
+  if (typeof base === "string") return base;
+  const { ending, reasons, scenarios } = base.report;
+  if (scenarios.some(({ skipKind }) => skipKind === "no-time"))
+    return "--budget ended the run before the base had played all trials";
+  return ending === "done" ? base : `the base did not play all trials, because ${reasons[0]}`;
+}
+
+/** `base` comes from `wholeResult`. */
+export function comparisonOf(branch: Judged, base: Judged | string): Comparison {
+  const found = branch.report.known?.new ?? [];
+  if (typeof base === "string") return { ...NOTHING_OLD, gaps: [base], uncompared: found };
+  const old = oldFindings(branch, base);
+  const fresh = found.filter((one) => !isAmong(old.failures, one));
+  // The base has such a route, but its request has stopped working there, so its trials say nothing.
+  const untested = groupsOf(base).filter(
+    ({ facts }) => facts.notTested && fresh.some((one) => one.operation === facts.route),
+  );
+  const uncompared = fresh.filter(({ operation }) => untested.some(({ facts }) => facts.route === operation));
+  const incomplete = incompleteRepairs(
+    fresh.filter((one) => !uncompared.includes(one)),
+    branch,
+    base,
+  );
+  return {
+    ...old,
+    gaps: untested.map(({ name, facts }) => `the base could not test ${name}: ${facts.notTested}`),
+    ...(uncompared.length > 0 && { uncompared }),
+    ...(incomplete.length > 0 && { incomplete }),
+  };
+}

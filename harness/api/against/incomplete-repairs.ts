@@ -1,0 +1,51 @@
+/**
+ * Finds the routes whose repair is incomplete: a plain repeat doubles less than on the base, and each new failure is a
+ * surplus, as when a new guard loses a race. Such a route blocks as a failure does, but its author gets a question.
+ */
+import { grouped } from "../../core/grouped.ts";
+import { failingIn } from "../../journeys/judge/assessment.ts";
+import { isSurplus } from "../../journeys/judge/differences.ts";
+import { isWithin } from "../../journeys/judge/harm-marks.ts";
+import { writesOnce } from "../../journeys/judge/right-ends.ts";
+import { repeatHarmOf } from "../../journeys/judge/same-harm.ts";
+import { weighedTrials } from "../../journeys/judge/weighed-trials.ts";
+import type { BaseComparison } from "../../model/run/base-comparison.ts";
+import { plainPlaces } from "../../model/run/plain-places.ts";
+import type { RouteGroup } from "../../model/run/route-group.ts";
+import type { Defect } from "../../report/known-defects.ts";
+import { groupsOf, type Judged } from "./base-work.ts";
+
+/** `fresh` has the failures that are neither known nor old. */
+export function incompleteRepairs(
+  fresh: readonly Defect[],
+  branch: Judged,
+  base: Judged,
+): NonNullable<BaseComparison["incomplete"]> {
+  return [...grouped(fresh, ({ operation }) => operation)].flatMap(([route, failures]) => {
+    if (route === undefined || failures.some(({ trial }) => trial === undefined)) return [];
+    const failed = groupsOf(branch, route)
+      .flatMap(weighedTrials)
+      .filter(({ harm, trial }) => harm && failures.some((one) => one.trial === trial.end.identity?.name));
+    const hasOnlySurpluses = failed.every(
+      ({ assessment, assessment: { response } }) =>
+        failingIn(assessment).every(isSurplus) && (response?.level !== "failure" || response.kind === "extra-effect"),
+    );
+    const gains = failed.map(({ group }) => gainOf(group, groupsOf(base, route)));
+    const [improved] = gains;
+    return improved && hasOnlySurpluses && gains.every(Boolean) ? { route, improved, failures } : [];
+  });
+}
+
+/** Says how the request's plain repeat has improved. Undefined unless it doubles less than on the base, and nothing else. */
+function gainOf(group: RouteGroup, ofBase: readonly RouteGroup[]): string | undefined {
+  const base = ofBase.find(({ name }) => name === group.name);
+  if (base === undefined || group.facts.repeat === undefined) return undefined;
+  const [now, before] = [repeatHarmOf(group), repeatHarmOf(base)];
+  const lost = before.marks.filter((one) => !isWithin([one], now.allMarks));
+  // A repeat also doubles less if the request no longer writes that table at all. That is no repair.
+  const written = writesOnce(group).map(({ place }) => place);
+  const places = [...new Set(lost.map(({ place }) => place))].filter((place) => written.includes(place));
+  if (places.length === 0 || !isWithin(now.marks, before.allMarks)) return undefined;
+  const today = now.marks.length === 0 ? "no longer does" : "doubles less of that";
+  return plainPlaces(`on the base, a plain repeat takes effect again in ${places.join(", ")}. Now it ${today}`);
+}

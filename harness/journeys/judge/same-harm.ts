@@ -1,0 +1,108 @@
+/**
+ * The rule of `--against`: a wrong result is old if the merge base ends the same trial with the same harm, in the same
+ * tables, columns, and calls, and at least as large. Less is not the same: a transfer that doubles only its debit loses
+ * money. A fault at a statement that the base lacks is compared with the base's other faults at statements.
+ */
+import { onceFor } from "../../core/once-for.ts";
+import type { RouteGroup, RouteTrial } from "../../model/run/route-group.ts";
+import { isSameDisturbance, isSameTrial, type TrialId, trialIdOf } from "../../model/run/trial-id.ts";
+import { placeOfWrong } from "../../model/run/wrong-place.ts";
+import { isWrong } from "./assessment.ts";
+import { assessmentsOf } from "./counted-trials.ts";
+import { isWithin, type Mark, marksOf } from "./harm-marks.ts";
+import { writesOfRepeat, writesOnce } from "./right-ends.ts";
+import { effectsOfRepeat } from "./unanswered-repeat.ts";
+import { wrongPlacesOf } from "./wrong-places.ts";
+
+export interface Harm {
+  readonly group: RouteGroup;
+  /** What fails or raises a question. */
+  readonly marks: readonly Mark[];
+  /** Also has the notes, because the base runs fewer experiments, and may so take a table for a log. */
+  readonly allMarks: readonly Mark[];
+}
+
+/** A play that has ended wrong. */
+export interface Outcome extends Harm {
+  readonly trial: RouteTrial;
+  readonly id: TrialId;
+  /** What fails it, such as `orders: extra`. Empty for a question, and if a sweep may still repair it. */
+  readonly wrong: readonly string[];
+}
+
+// These match the names of trials, which are ids.
+const AT_STATEMENT = /a (write to|read of|commit of) /;
+const AT_CALL = /a call to /;
+
+/** A confirmation run replaces the first play of its trial. */
+export const outcomesOf = onceFor((group: RouteGroup): readonly Outcome[] =>
+  [...assessmentsOf(group)].flatMap(([trial, assessment]): Outcome | [] => {
+    const { identity, start, isSecondPlay, isExplained, storedIn, slowPoll } = trial.end;
+    const isRerun = (one: RouteTrial) => one.end.isSecondPlay && one.words === trial.words && one.story === trial.story;
+    if (!identity || !isWrong(assessment) || isExplained || (!isSecondPlay && group.trials.some(isRerun))) return [];
+    const { differences, response } = assessment.ifAllowed ?? assessment;
+    const wrong = storedIn || slowPoll ? [] : wrongPlacesOf(assessment);
+    const labels = [...wrong, ...(response?.level === "question" ? [`response: ${response.kind}`] : [])];
+    const marksAt = (...levels: string[]): readonly Mark[] => [
+      ...labels.map((name) => ({ place: placeOfWrong(name), name, size: 1 })),
+      ...marksOf(
+        group,
+        differences.flatMap(({ level, difference }) => (levels.includes(level) ? difference : [])),
+      ),
+    ];
+    const [marks, allMarks] = [marksAt("failure", "question"), marksAt("failure", "question", "note")];
+    return { group, trial, id: trialIdOf(group.name, identity, start), wrong, marks, allMarks };
+  }),
+);
+
+/** Leaves out each single play that only shows the harm of a confirmed failure again. */
+export function distinctOutcomesOf(group: RouteGroup): readonly Outcome[] {
+  const failed = outcomesOf(group).filter(({ trial, wrong }) => trial.end.isSecondPlay && wrong.length > 0);
+  const follows = ({ trial, id, marks }: Outcome, one: Outcome): boolean =>
+    (!trial.end.isUnconfirmed || isSameTrial(id, one.id)) && isWithin(marks, one.allMarks);
+  return outcomesOf(group).filter((now) => now.trial.end.isSecondPlay || !failed.some((one) => follows(now, one)));
+}
+
+export function repeatHarmOf(group: RouteGroup): Harm {
+  return { group, marks: marksOf(group, effectsOfRepeat(group)), allMarks: marksOf(group, writesOfRepeat(group)) };
+}
+
+/** `ofBase` has the requests of the base. With `place`, only the harm to that table or call is compared. */
+export function isOld(now: Outcome, ofBase: readonly RouteGroup[], place?: string): boolean {
+  const own = place === undefined ? now : { ...now, marks: now.marks.filter((one) => one.place === place) };
+  const base = ofBase.find(({ name }) => name === now.group.name);
+  return (base ? outcomesOf(base) : []).some((before) => {
+    if (!isSameTrial(before.id, now.id)) return standsIn(before, now) && isSameHarm(own, withoutCalls(before));
+    // Chance decides how many requests of a burst take effect, and which of their updates get lost.
+    if (now.trial.kind === "at-once") return isWithin(own.marks, before.allMarks, now.trial.sent.length - 1);
+    return isSameHarm(own, before);
+  });
+}
+
+/** The harm of the base counts only where the branch still writes. */
+export function isSameHarm(now: Harm, before: Harm): boolean {
+  const written = writesOnce(now.group).map(({ place }) => place);
+  const expected = before.marks.filter(({ place }) => written.includes(place));
+  return isWithin(now.marks, before.allMarks) && isWithin(expected, now.allMarks, Infinity);
+}
+
+/** Whether `now` is a fault at a statement that the base lacks, and `before` is one of the base's that can replace it. */
+function standsIn(before: Outcome, { id, group }: Outcome): boolean {
+  const isAlike = (["start", "family"] as const).every((field) => before.id[field] === id[field]);
+  if (!isAlike || !AT_STATEMENT.test(id.name) || [id, before.id].some(({ name }) => AT_CALL.test(name))) return false;
+  // Equal statements are numbered, so if the branch has more of them, each one may be the added one.
+  const countIn = ({ name, trials }: RouteGroup): number =>
+    Math.max(
+      0,
+      ...trials.map(({ end: { identity, start } }) =>
+        identity && isSameDisturbance(trialIdOf(name, identity, start), id) ? (identity.nth ?? 1) : 0,
+      ),
+    );
+  return countIn(group) > countIn(before.group);
+}
+
+/** An added statement may stand between two calls, where no statement of the base does. */
+function withoutCalls(harm: Harm): Harm {
+  const calls = writesOnce(harm.group).flatMap(({ kind, place }) => (kind === "call" ? place : []));
+  return { ...harm, marks: harm.marks.filter(({ place }) => !calls.includes(place)) };
+}
