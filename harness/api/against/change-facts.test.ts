@@ -14,6 +14,7 @@ import { runSummaryOf } from "../../report/reporters/run-summary.ts";
 import { briefReport } from "../../report/reporters/terminal/terminal-brief.ts";
 import { withKnown } from "../failures/known-reports.ts";
 import { reportOf } from "../reports/run-report.ts";
+import { repairWorkOf } from "./base-repairs.ts";
 import { changeFacts } from "./change-facts.ts";
 
 const RACE = { family: "duplicate-race", name: "a race with its duplicate" } as const;
@@ -123,4 +124,16 @@ test("the verdict of a change counts no route that is neither selected nor teste
   const since = { ref: "main", base: "abc", changed, unchanged: [], unreached: [] };
   expect(routeCounts(report)).toBe("3 routes: 1 passed, 2 not tested");
   expect(routeCounts({ ...report, since })).toBe("2 routes: 1 passed, 1 not tested");
+});
+
+test("the search for repairs gives the base the passed cells of the selected routes", () => {
+  const routes = [raced("POST /a", "tips", 1), raced("POST /b", "fees", 2), raced("POST /c", "dues", 1)];
+  const judgement = judgementOfRoutes(routes);
+  const workFor = (...selected: string[]) => {
+    const changed = selected.map((route) => ({ route, reasons: [] }));
+    const since = { ref: "main", base: "abc", changed, unchanged: [], unreached: [] };
+    return repairWorkOf({ judgement, report: { ...reportOf(judgement), since } }, {});
+  };
+  expect(workFor("POST /a", "POST /b")?.cells).toEqual([{ route: "POST /a", situations: ["at-once"] }]);
+  expect(workFor("POST /b")).toBeUndefined();
 });

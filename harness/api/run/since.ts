@@ -32,6 +32,7 @@ export async function partsSince(parts: TargetParts, choices: SinceChoices): Pro
   const { changesSince } = await import("../../journeys/changes/git-changes.ts");
   const { routeSelector } = await import("../../journeys/changes/select-routes.ts");
   const { changedLinesIn } = await import("../../journeys/changes/changed-lines.ts");
+  const { addsGuard } = await import("../../journeys/changes/added-guards.ts");
   const project = resolve(directory, file.start.directory ?? ".");
   const changes = changesSince(ref, project, flag);
   const inRepository = (path: string): string => relative(changes.root, withoutLinks(resolve(path)));
@@ -53,7 +54,11 @@ export async function partsSince(parts: TargetParts, choices: SinceChoices): Pro
     ),
   });
   const asksBase = choices.against !== undefined;
-  const since = { ...selector, asksBase, ...(asksBase && { isChanged: changedLinesIn(changes) }) };
+  const since = {
+    ...selector,
+    asksBase,
+    ...(asksBase && { isChanged: changedLinesIn(changes), addsGuard: addsGuard(changes) }),
+  };
   const marked = (part: TargetPart): TargetPart => ({ ...part, target: { ...part.target, since } });
   return [marked(first), ...others.map(marked)];
 }

@@ -21,10 +21,18 @@ const DIFFERENCES_MAX = 3;
 /** Joins the clusters of new failures that pass through the same changed line. */
 export function asNewFailures(clusters: readonly Cluster[], against: BaseComparison): readonly Cluster[] {
   const changed = new Set(against.changedLines?.map(lineText));
+  const { uncompared = [], incomplete = [] } = against;
+  const withheld = [...uncompared.map(({ operation }) => operation), ...incomplete.map(({ route }) => route)];
+  // The report asks about such a route, or leaves it open, so its failures must not join those of another.
+  const scopeOf = ({ members: [{ route }] }: Cluster): string => (withheld.includes(route.name) ? route.name : "");
   const placed = clusters
     .map((cluster) => ({ cluster, source: changedSource(cluster.members, changed) }))
     .sort((one, other) => severityOf(one.cluster.members[0].route) - severityOf(other.cluster.members[0].route));
-  return [...grouped(placed, (one) => (one.source?.[0] ? lineText(one.source[0]) : one)).values()].map((same) => {
+  return [
+    ...grouped(placed, (one) =>
+      one.source?.[0] ? `${scopeOf(one.cluster)} ${lineText(one.source[0])}` : one,
+    ).values(),
+  ].map((same) => {
     const [{ cluster, source }, ...joined] = same;
     const [lead, ...others] = cluster.members;
     const rest = [...others, ...joined.flatMap((one) => one.cluster.members)];

@@ -166,6 +166,8 @@ export interface Since extends Pick<Selection, "ref" | "base"> {
   readonly asksBase?: boolean;
   /** Set by `--against`: whether the branch has added or changed this line. */
   readonly isChanged?: (line: SourceLine) => boolean;
+  /** Set by `--against`: the change may repair something, because it adds a word such as `transaction`. */
+  readonly addsGuard?: boolean;
   /**
    * The routes that the diff adds to the section `unreached` of a snapshot file. That section lists routes without a
    * test.
