@@ -37,7 +37,7 @@ export function withoutWithheld(report: Report): Report {
     ...(uncompared && unlisted.length === 0 ? [NOT_COMPARED] : unlisted.map(lineOf)),
     ...questions.map(({ name }) => `the repair of ${name} is incomplete: finish it, or answer the question`),
   ];
-  const rest = withoutCauses(report, withheld, (route) =>
+  const rest = withoutCauses(report, withheld, reasons, (route) =>
     questions.some(({ name }) => name === route) ? "its repair is incomplete" : "its failure was not compared",
   );
   return {
@@ -68,7 +68,12 @@ function isBroken({ verdict, level }: Report["invariants"][number]): boolean {
 }
 
 /** All that only these causes have made fail becomes inconclusive. `reasonOf` gives the reason for a route. */
-function withoutCauses(report: Report, causes: readonly ToldCause[], reasonOf: (route: string) => string): Report {
+function withoutCauses(
+  report: Report,
+  causes: readonly ToldCause[],
+  reasons: string[],
+  reasonOf: (route: string) => string,
+): Report {
   const gone = causes.flatMap(membersOf);
   if (gone.length === 0) return report;
   const isLeft = (id: string): boolean => gone.every((one) => one.id !== id);
@@ -76,7 +81,7 @@ function withoutCauses(report: Report, causes: readonly ToldCause[], reasonOf: (
     const violations = one.violations.filter(({ id }) => isLeft(id));
     const violationCount = violations.length && one.violationCount - one.violations.length + violations.length;
     const verdict = isBroken(one) && violations.length === 0 ? ("inconclusive" as const) : one.verdict;
-    return { ...one, violations, violationCount, verdict };
+    return { ...one, violations, violationCount, verdict, ...(verdict !== one.verdict && { reasons }) };
   });
   const left = invariants.filter(isBroken).flatMap(({ violations }) => violations);
   const failsIn = (id: string): boolean => left.some(({ scenario }) => scenario === id);
@@ -93,7 +98,7 @@ function withoutCauses(report: Report, causes: readonly ToldCause[], reasonOf: (
     ...report,
     invariants,
     scenarios: report.scenarios.map((one) =>
-      one.verdict === "fail" && !failsIn(one.id) ? { ...one, verdict: "inconclusive", failed: [] } : one,
+      one.verdict === "fail" && !failsIn(one.id) ? { ...one, verdict: "inconclusive", failed: [], reasons } : one,
     ),
     ...(report.causes && { causes: report.causes.filter(({ violation }) => isLeft(violation)) }),
     ...(report.summary && { summary: Object.fromEntries(summary) as Summary }),

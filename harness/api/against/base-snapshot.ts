@@ -6,7 +6,7 @@ import { observedSnapshot } from "../../model/run/observed-snapshot.ts";
 import { type RouteGroup, routeGroupsIn } from "../../model/run/route-group.ts";
 import { type JourneyFile, plainRoute } from "../../model/target/journeys.ts";
 import type { DescribedTarget } from "../../model/target/target.ts";
-import { groupsOf, type Judged } from "./base-work.ts";
+import { groupsOf, type Judged, type Wanted } from "./base-work.ts";
 import type { OldFindings } from "./old-findings.ts";
 
 type Snapshot = ReturnType<typeof observedSnapshot>;
@@ -35,6 +35,17 @@ export function routesSavedAsUnsafe({ history }: Judgement, { file }: DescribedT
     return affected.filter((route) => saved[plainRoute(route)]?.includes("runs-again"));
   });
   return [...new Set(routes)];
+}
+
+/** The groups whose behaviour may replace the snapshot. The saved states of a route that is only `repeated` stay. */
+export function doubtedGroupsOf(
+  judged: Judged,
+  { unsaved, repeated }: Pick<Wanted, "unsaved" | "repeated">,
+): readonly RouteGroup[] {
+  return groupsOf(judged).flatMap((group) => {
+    if (unsaved.includes(group.facts.route)) return group;
+    return repeated.includes(group.facts.route) ? { ...group, facts: { ...group.facts, objects: [] } } : [];
+  });
 }
 
 /**

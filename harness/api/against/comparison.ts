@@ -3,9 +3,10 @@ import type { BaseComparison } from "../../model/run/base-comparison.ts";
 import { isAmong } from "../../report/known-defects.ts";
 import { groupsOf, type Judged } from "./base-work.ts";
 import { incompleteRepairs } from "./incomplete-repairs.ts";
+import { nearMisses } from "./near-misses.ts";
 import { type OldFindings, oldFindings } from "./old-findings.ts";
 
-type Comparison = OldFindings & Pick<BaseComparison, "gaps" | "uncompared" | "incomplete">;
+type Comparison = OldFindings & Pick<BaseComparison, "gaps" | "notes" | "uncompared" | "incomplete">;
 
 const NOTHING_OLD = { failures: [], questions: [], cells: [], scenarios: [], reasons: [] };
 
@@ -21,7 +22,7 @@ export function wholeResult(base: Judged | string): Judged | string {
 /** `base` comes from `wholeResult`. */
 export function comparisonOf(branch: Judged, base: Judged | string): Comparison {
   const found = branch.report.known?.new ?? [];
-  if (typeof base === "string") return { ...NOTHING_OLD, gaps: [base], uncompared: found };
+  if (typeof base === "string") return { ...NOTHING_OLD, gaps: [base], notes: [], uncompared: found };
   const old = oldFindings(branch, base);
   const fresh = found.filter((one) => !isAmong(old.failures, one));
   // The base has such a route, but its request has stopped working there, so its trials say nothing.
@@ -37,6 +38,11 @@ export function comparisonOf(branch: Judged, base: Judged | string): Comparison 
   return {
     ...old,
     gaps: untested.map(({ name, facts }) => `the base could not test ${name}: ${facts.notTested}`),
+    notes: nearMisses(
+      fresh.filter((one) => !uncompared.includes(one)),
+      branch,
+      base,
+    ),
     ...(uncompared.length > 0 && { uncompared }),
     ...(incomplete.length > 0 && { incomplete }),
   };

@@ -58,8 +58,10 @@ export const outcomesOf = onceFor((group: RouteGroup): readonly Outcome[] =>
 /** Leaves out each single play that only shows the harm of a confirmed failure again. */
 export function distinctOutcomesOf(group: RouteGroup): readonly Outcome[] {
   const failed = outcomesOf(group).filter(({ trial, wrong }) => trial.end.isSecondPlay && wrong.length > 0);
-  const follows = ({ trial, id, marks }: Outcome, one: Outcome): boolean =>
-    (!trial.end.isUnconfirmed || isSameTrial(id, one.id)) && isWithin(marks, one.allMarks);
+  const follows = (now: Outcome, one: Outcome): boolean =>
+    isSameTrial(now.id, one.id)
+      ? isWithin(now.marks, one.allMarks)
+      : !now.trial.end.isUnconfirmed && isSameHarm(now, one);
   return outcomesOf(group).filter((now) => now.trial.end.isSecondPlay || !failed.some((one) => follows(now, one)));
 }
 
@@ -72,10 +74,13 @@ export function isOld(now: Outcome, ofBase: readonly RouteGroup[], place?: strin
   const own = place === undefined ? now : { ...now, marks: now.marks.filter((one) => one.place === place) };
   const base = ofBase.find(({ name }) => name === now.group.name);
   return (base ? outcomesOf(base) : []).some((before) => {
-    if (!isSameTrial(before.id, now.id)) return standsIn(before, now) && isSameHarm(own, withoutCalls(before));
+    const isSame = isSameTrial(before.id, now.id);
+    if (!isSame && !standsIn(before, now)) return false;
     // Chance decides how many requests of a burst take effect, and which of their updates get lost.
-    if (now.trial.kind === "at-once") return isWithin(own.marks, before.allMarks, now.trial.sent.length - 1);
-    return isSameHarm(own, before);
+    if (now.trial.kind === "at-once") return isWithin(own.marks, before.allMarks, now.trial.sent.length - 1 || 1);
+    // A single play may have ended before all its harm was done.
+    if (!now.trial.end.isSecondPlay) return isWithin(own.marks, before.allMarks);
+    return isSameHarm(own, isSame ? before : withoutCalls(before));
   });
 }
 

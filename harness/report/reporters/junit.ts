@@ -3,6 +3,7 @@
  * run fails, and an error only if the run does not pass.
  */
 
+import { answerCommands, numberedQuestions } from "../numbered.ts";
 import { shardNote } from "../parts/shard-report.ts";
 import type { Report, ReportedViolation } from "../report.ts";
 import { counted } from "./counted.ts";
@@ -17,7 +18,7 @@ import { keyRows } from "./key-table.ts";
 import { partsLines } from "./parts-text.ts";
 import { printable } from "./printable.ts";
 import { proofOfRun } from "./proof-table.ts";
-import { questionLines, questionsOf } from "./questions.ts";
+import { answerLines, questionLines } from "./questions.ts";
 import { countsLabel, countsText } from "./reconciled-keys.ts";
 import { remarksOf, remarkText } from "./remarks.ts";
 import { leftOutOfRoutes } from "./route-limits.ts";
@@ -132,7 +133,11 @@ function summaryCases(report: Report): readonly Case[] {
   };
   return [
     ...summaryRows(report).map(({ state, label, text }) => caseOf(`no ${label}`, state, [text])),
-    ...questionsOf(report).map((one) => caseOf(`question: ${one.name}`, "inconclusive", questionLines(one))),
+    ...numberedQuestions(report).map((one) => {
+      // No line of the target file answers the question about an incomplete repair.
+      const commands = one.question.incomplete ? answerLines(answerCommands(report, one)) : [];
+      return caseOf(`question: ${one.question.name}`, "inconclusive", [...questionLines(one.question), ...commands]);
+    }),
     caseOf("what was watched", "pass", [
       ...partsLines(report),
       watchedText(report),
