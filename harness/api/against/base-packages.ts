@@ -70,6 +70,18 @@ export function changedLocks(target: Target, changes: GitChanges): readonly Chan
   return [...ofLocks, ...ofManifests];
 }
 
+/** Lists what `changedLocks` would if each file of npm, pnpm, or Yarn had changed. */
+export function allNodeLocks(target: Target, changes: GitChanges): readonly ChangedLock[] {
+  const { files, changed, textOf, oldTextOf } = changes;
+  const isOfNode = (name: string): boolean =>
+    name === "package.json" || MANAGERS.find(({ lock }) => lock.test(name))?.manifest === "package.json";
+  return changedLocks(target, {
+    ...changes,
+    changed: [...new Set([...changed, ...files.filter((file) => isOfNode(basename(file)))])],
+    oldTextOf: (file) => (changed.includes(file) ? oldTextOf(file) : textOf(file)),
+  });
+}
+
 /** Lists the folders with installed packages in and below `folder`, down to the packages of a workspace. */
 export function packageFoldersIn(folder: string, depth = 3): readonly string[] {
   const entries = orElse(() => readdirSync(folder, { withFileTypes: true }), []);

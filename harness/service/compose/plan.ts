@@ -15,6 +15,7 @@ import type { TargetStart } from "../start/target-command.ts";
 import type { StartedStore } from "../store.ts";
 import type { DockerContext } from "./docker.ts";
 import { type FoundStore, findStores, uses } from "./find-stores.ts";
+import { noteImage } from "../ran-code/code-notes.ts";
 import { builderOf, type Images, provideImages } from "./images.ts";
 import { type MountOwner, type PlannedMount, planMounts } from "./mounts.ts";
 import { checkOutsideStores } from "./outside-stores.ts";
@@ -52,6 +53,8 @@ export async function makePlan(
   checkOutsideStores(project, compose.outbound, (service) => variablesFor({ ...target, project }, service));
   const names = Object.keys(project.services);
   const [images, relay] = await settleAll([provideImages(context, whole, names, run), relayImage(context, run)]);
+  const builder = whole.services[builderOf(whole, compose.service) ?? ""];
+  noteImage({ name: `the image of ${compose.service}`, context: builder?.build?.context });
   const configs = Object.fromEntries(Object.entries(images).map(([name, { config }]) => [name, config]));
   const found = await findStores({
     project,

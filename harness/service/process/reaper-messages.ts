@@ -24,6 +24,8 @@ export interface StartCommand {
   readonly owner?: Owner | undefined;
   /** Identifies the replica or worker that the command starts. Absent for other processes. */
   readonly sender?: StepSource;
+  /** True for `start.migrate`, `start.prepare`, and `start.seed`. */
+  readonly isStep?: boolean;
   /** If set, the process runs in the Linux sandbox. All policies given to one reaper are combined. */
   readonly policy?: Policy;
 }

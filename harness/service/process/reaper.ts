@@ -12,6 +12,7 @@ import { Failure } from "../../core/fail.ts";
 import { orElse } from "../../core/or-else.ts";
 import { warn } from "../../core/warning.ts";
 import { listenForTokens } from "../../model/target/tokens.ts";
+import { noteProcesses, watchProcess, withCodeHooks } from "../ran-code/code-notes.ts";
 import type { OnBlock } from "../sandbox/policy.ts";
 import { type CleanupCommand, cleanUp } from "./cleanup-command.ts";
 import { listOf } from "./directory-list.ts";
@@ -83,7 +84,7 @@ export class Reaper implements AsyncDisposable {
   }
 
   async start(given: StartCommand): Promise<KeptProcess> {
-    const command = { ...given, env: { ...given.env, ...this.addedVariables?.(given) } };
+    const command = withCodeHooks({ ...given, env: { ...given.env, ...this.addedVariables?.(given) } });
     const logFromByte = orElse(() => statSync(command.log).size, 0);
     const id = this.#next;
     const exited = new Promise<Exit>((resolve) => this.#exits.set(id, resolve));
@@ -101,6 +102,7 @@ export class Reaper implements AsyncDisposable {
     void exited.then((exit) => {
       kept.exit = exit;
     });
+    watchProcess(kept, command);
     return kept;
   }
 
@@ -132,6 +134,7 @@ export class Reaper implements AsyncDisposable {
   /** Ends everything that was started, and resolves when it has ended. */
   async [Symbol.asyncDispose](): Promise<void> {
     this.#isEnding = true;
+    noteProcesses();
     if (this.#process.connected) this.#process.send({ do: "end" } satisfies ToReaper);
     await this.#limited(this.#gone, Math.max(0, ...this.#cleanups.map(({ limitMs = 0 }) => limitMs)));
   }

@@ -10,6 +10,7 @@ import { excerpt, type HttpRequest, type Outcome } from "../../model/target/oper
 import { redacted } from "../../model/target/secrets.ts";
 import { accepts, freePort } from "../network/port.ts";
 import type { KeptProcess, Reaper } from "../process/reaper.ts";
+import { noteProcesses } from "../ran-code/code-notes.ts";
 import { retry } from "../retry.ts";
 import { withConfigFiles } from "../start/config-files.ts";
 import { likelyFix } from "../start/likely-fix.ts";
@@ -146,7 +147,7 @@ function startOnce(reaper: Reaper, options: ReplicaOptions, number: number): Pro
       started = replica;
       return replica;
     },
-    check: (replica) => replica.check(),
+    check: (replica) => replica.check().then(noteProcesses),
   });
 }
 
