@@ -64,12 +64,13 @@ export class BaseProof {
     this.#beganMs = beganMs;
   }
 
-  /** Throws `Unproved`. `named` has the files that the steps name, because a step may end before anyone sees it. */
+  /** Throws `Unproved`. `named` has the files that the steps name, because a step may have no hook, or its result may be reused. */
   check(ran: readonly RanCode[], named: readonly string[] = []): void {
     const ofRoles = ran.map((one) => ({ ...one, origins: this.#originsOf(one) }));
-    const ofSteps = named.map(
-      (path) => this.#asCopy(path) ?? (ARCHIVE.test(path) ? this.#ofArchive(path) : this.#ofProgram(path, false)),
-    );
+    const ofSteps = named.flatMap((path) => [
+      this.#ofScript(path),
+      ARCHIVE.test(path) ? this.#ofArchive(path) : this.#ofProgram(path, false),
+    ]);
     const doubt = [...ofRoles.flatMap(({ origins }) => origins), ...ofSteps].find((one) => one instanceof Unproved);
     if (doubt) throw doubt;
     const replica = ofRoles.find(({ role }) => role === "replica");
