@@ -1,5 +1,6 @@
 /** Chooses what the merge base must play: the failed trials of the branch, and its undecided cells. */
 
+import { grouped } from "../../core/grouped.ts";
 import { distinctOutcomesOf } from "../../journeys/judge/same-harm.ts";
 import { cellsOf, openCellsOf } from "../../journeys/judge/scorecard.ts";
 import { guessedKeyQuestions } from "../../model/judging/guessed-keys.ts";
@@ -94,8 +95,14 @@ function cellsInPlaceOf({ cells: [own], plan }: SavedTrial): readonly SituationI
  */
 function besideFailures(group: RouteGroup): readonly SituationId[] {
   const unconfirmed = distinctOutcomesOf(group).flatMap(({ trial }) => (trial.end.isSecondPlay ? [] : trial));
-  const doubted = group.trials.filter(
-    ({ kind, end }) => kind !== "clean" && (end.unknownCall || end.droppedCalls?.length || end.mergedCalls?.length),
+  const doubts = group.trials.flatMap((trial) => {
+    const { unknownCall, droppedCalls = [], mergedCalls = [] } = trial.end;
+    const sites = [unknownCall?.site ?? [], droppedCalls, mergedCalls].flat();
+    return trial.kind === "clean" ? [] : sites.map((site) => ({ site, trial }));
+  });
+  // One trial is enough to raise a doubt, and the base plays each confirmed one anyway.
+  const doubted = [...grouped(doubts, ({ site }) => site).values()].flatMap((same) =>
+    same.some(({ trial }) => trial.end.isSecondPlay) ? [] : same[0].trial,
   );
   return [...unconfirmed, ...doubted].map((trial) => situationOfTrial(group, trial));
 }
