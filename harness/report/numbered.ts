@@ -84,7 +84,9 @@ function answersToQuestion(question: Warning): readonly Answer[] {
       ...choices.map((choice) => ({ ...choice, word: wordOf(choice.line), subject: name })),
       ...(repeat ? [{ word: "later", when: "to let the run pass, and decide later", subject: name }] : []),
       ...(changedRoute ? [{ ...INTENDED, subject: changedRoute }] : []),
-      ...(incomplete ? [{ word: "known", when: "to accept what remains, until you finish it", subject: name }] : []),
+      ...(incomplete && !repeat
+        ? [{ word: "known", when: "to accept what remains, until you finish it", subject: name }]
+        : []),
     ],
   );
   const isUnclear = ({ word, when }: Answer) => !word || all.some((one) => one.word === word && one.when !== when);

@@ -2,7 +2,7 @@
 import type { BaseComparison } from "../../model/run/base-comparison.ts";
 import { isAmong } from "../../report/known-defects.ts";
 import { groupsOf, type Judged } from "./base-work.ts";
-import { incompleteRepairs } from "./incomplete-repairs.ts";
+import { incompleteRepairs, smallerRepeats } from "./incomplete-repairs.ts";
 import { nearMisses } from "./near-misses.ts";
 import { type OldFindings, oldFindings } from "./old-findings.ts";
 
@@ -30,19 +30,12 @@ export function comparisonOf(branch: Judged, base: Judged | string): Comparison 
     ({ facts }) => facts.notTested && fresh.some((one) => one.operation === facts.route),
   );
   const uncompared = fresh.filter(({ operation }) => untested.some(({ facts }) => facts.route === operation));
-  const incomplete = incompleteRepairs(
-    fresh.filter((one) => !uncompared.includes(one)),
-    branch,
-    base,
-  );
+  const compared = fresh.filter((one) => !uncompared.includes(one));
+  const incomplete = [...incompleteRepairs(compared, branch, base), ...smallerRepeats(old, branch, base)];
   return {
     ...old,
     gaps: untested.map(({ name, facts }) => `the base could not test ${name}: ${facts.notTested}`),
-    notes: nearMisses(
-      fresh.filter((one) => !uncompared.includes(one)),
-      branch,
-      base,
-    ),
+    notes: nearMisses(compared, branch, base),
     ...(uncompared.length > 0 && { uncompared }),
     ...(incomplete.length > 0 && { incomplete }),
   };

@@ -6,6 +6,7 @@ import { grouped } from "../../core/grouped.ts";
 import { failingIn } from "../../journeys/judge/assessment.ts";
 import { isSurplus } from "../../journeys/judge/differences.ts";
 import { isWithin } from "../../journeys/judge/harm-marks.ts";
+import { routeQuestions } from "../../journeys/judge/repeat-question.ts";
 import { writesOnce } from "../../journeys/judge/right-ends.ts";
 import { repeatHarmOf } from "../../journeys/judge/same-harm.ts";
 import { weighedTrials } from "../../journeys/judge/weighed-trials.ts";
@@ -15,12 +16,10 @@ import type { RouteGroup } from "../../model/run/route-group.ts";
 import type { Defect } from "../../report/known-defects.ts";
 import { groupsOf, type Judged } from "./base-work.ts";
 
+type Repairs = NonNullable<BaseComparison["incomplete"]>;
+
 /** `fresh` has the failures that are neither known nor old. */
-export function incompleteRepairs(
-  fresh: readonly Defect[],
-  branch: Judged,
-  base: Judged,
-): NonNullable<BaseComparison["incomplete"]> {
+export function incompleteRepairs(fresh: readonly Defect[], branch: Judged, base: Judged): Repairs {
   return [...grouped(fresh, ({ operation }) => operation)].flatMap(([route, failures]) => {
     if (route === undefined || failures.some(({ trial }) => trial === undefined)) return [];
     const failed = groupsOf(branch, route)
@@ -36,6 +35,20 @@ export function incompleteRepairs(
   });
 }
 
+/** The routes whose repeat doubles less, and still raises a question. That question then says what has improved. */
+export function smallerRepeats(
+  { questions }: Pick<BaseComparison, "questions">,
+  branch: Judged,
+  base: Judged,
+): Repairs {
+  return groupsOf(branch).flatMap((group) => {
+    const { route } = group.facts;
+    const isAsked = routeQuestions(group).length > 0 && questions.every(({ name }) => name !== route);
+    const improved = isAsked && gainOf(group, groupsOf(base, route));
+    return improved ? { route, improved, failures: [] } : [];
+  });
+}
+
 /** Says how the request's plain repeat has improved. Undefined unless it doubles less than on the base, and nothing else. */
 function gainOf(group: RouteGroup, ofBase: readonly RouteGroup[]): string | undefined {
   const base = ofBase.find(({ name }) => name === group.name);
@@ -46,6 +59,6 @@ function gainOf(group: RouteGroup, ofBase: readonly RouteGroup[]): string | unde
   const written = writesOnce(group).map(({ place }) => place);
   const places = [...new Set(lost.map(({ place }) => place))].filter((place) => written.includes(place));
   if (places.length === 0 || !isWithin(now.marks, before.allMarks)) return undefined;
-  const today = now.marks.length === 0 ? "no longer does" : "doubles less of that";
+  const today = now.marks.length === 0 ? "no longer does" : "does less of that";
   return plainPlaces(`on the base, a plain repeat takes effect again in ${places.join(", ")}. Now it ${today}`);
 }

@@ -4,6 +4,7 @@ import { existsSync } from "node:fs";
 import { resolve } from "node:path";
 import { Failure } from "../../core/fail.ts";
 import type { TargetFile } from "../../model/target/target.ts";
+import { withSmallerRepeats } from "../../report/incomplete-question.ts";
 import { comparedWith, knownFileOf } from "../../report/known.ts";
 import type { KnownFile } from "../../report/known-file.ts";
 import type { Report } from "../../report/report.ts";
@@ -49,5 +50,5 @@ export function unusedKnownNotes({ file }: Pick<KnowingTarget, "file">, command:
 
 export function withKnown(report: Report, earlier: readonly KnownFile[] | undefined): Report {
   if ((earlier === undefined && report.against === undefined) || isUnchanged(report)) return report;
-  return withoutWithheld({ ...report, known: comparedWith(report, earlier ?? []) });
+  return withoutWithheld({ ...withSmallerRepeats(report), known: comparedWith(report, earlier ?? []) });
 }

@@ -29,9 +29,9 @@ export function withFewQuestions(warnings: readonly Warning[], watched: Report["
   return [
     ...ranked.filter(({ incomplete }) => incomplete),
     ...ranked.filter(({ changedRoute }) => changedRoute),
-    ...ranked.filter(({ repeat }) => repeat?.likely),
+    ...ranked.filter(({ repeat, incomplete }) => repeat?.likely && !incomplete),
     ...topics.map(joinedQuestion),
-    ...joinedRepeats(ranked.filter(({ repeat }) => repeat && !repeat.likely)),
+    ...joinedRepeats(ranked.filter(({ repeat, incomplete }) => repeat && !repeat.likely && !incomplete)),
     ...warnings.filter((one) => !isQuestion(one)),
   ];
 }

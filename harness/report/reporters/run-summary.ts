@@ -50,7 +50,7 @@ export function summaryText(summary: RunSummary): string {
 function questionOf({ number, question }: NumberedQuestion, report: Report): RunSummary["questions"][number] {
   const { message, choices, joins = [question] } = question;
   const likely = question.repeat?.likely;
-  const word = question.incomplete ? "known" : question.repeat && !likely && "later";
+  const word = question.repeat ? (!likely || question.incomplete) && "later" : question.incomplete && "known";
   const accept = word && (acceptCommandOf(report, number, word) ?? `idemproof accept ${number} ${word}`);
   const repeats = joins.flatMap(({ name = "", repeat }) =>
     repeat ? { route: name, effect: repeat.effect, code: repeat.source } : [],
