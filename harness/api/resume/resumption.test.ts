@@ -81,13 +81,13 @@ async function project(saved = SAVED) {
     mkdirSync(dirname(join(root, name)), { recursive: true });
     appendFileSync(join(root, name), text);
   };
-  const run = async (given: Partial<ResumeChoices> = {}, compared = {}, install = () => {}, images = {}) => {
+  const run = async (given: Partial<ResumeChoices> = {}, compared = {}, install = () => {}, images = {}, startMs = 0) => {
     const [parts, said] = [await partsAt(path), [] as string[]];
     using _ = redirectWarnings((text) => said.push(text));
     const choices = withKeptOptions(parts, { resume: true, reportDir: directory, ...given });
     const resumption = resumptionOf(parts[0], choices, { directory, path, compared });
     install();
-    const log = resumption?.open(images);
+    const log = resumption?.open(images, Date.now() - startMs);
     const records = log?.earlier.routes.flatMap((one) => one.records) ?? [];
     const finished = records.flatMap((one) => [...one.finished.keys()]);
     return { log, records, finished, said: said.join(), command: resumption?.command };
@@ -122,6 +122,24 @@ test("packages count as `start.install` leaves them", async () => {
   const install = (text: string) => () => add("node_modules/indirect/index.js", text);
   expect((await run({}, {}, install("process.env.POOL_MODE"))).finished).toEqual(ALL);
   expect(await run({}, {}, install(" "))).toMatchObject(anew("node_modules/indirect changed"));
+});
+
+test("a run that built the service resumes, unless the build has another result", async () => {
+  const { run, root } = await project();
+  const build = (text: string) => () => {
+    mkdirSync(join(root, "dist"), { recursive: true });
+    writeFileSync(join(root, "dist/server.js"), text);
+  };
+  (await run({ resume: false }, {}, build("one"))).log?.append(SAVED);
+  expect((await run({}, {}, build("one"))).finished).toEqual(ALL);
+  expect((await run()).finished).toEqual(ALL);
+  expect(await run({}, {}, build("two"))).toMatchObject(anew("dist/server.js changed"));
+});
+
+test("an edit while the service starts does not count as tested", async () => {
+  const { run, add } = await project();
+  (await run({ resume: false }, {}, () => add("server.mjs", " "), {}, 1_000)).log?.append(SAVED);
+  expect(await run()).toMatchObject(anew("server.mjs changed"));
 });
 
 test("another value of a variable in the target file starts anew", async () => {

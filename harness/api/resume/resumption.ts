@@ -75,9 +75,9 @@ export function resumptionOf(
   let openLog: (() => ProgressLog | undefined) | undefined;
   return {
     command: path && resumeCommand(path, choices, target.updatesSnapshots),
-    open(images) {
+    open(images, installedMs) {
       try {
-        openLog ??= decide(finishInputs(images));
+        openLog ??= decide(finishInputs(images, installedMs));
       } catch (error) {
         cannotCompare(error);
         openLog = () => undefined;

@@ -58,7 +58,7 @@ const LISTS_OF_TABLES = /^\["(tables","\w+|journeys",".*","logs)"\]$/;
 export function beginInputs(
   target: DescribedTarget,
   { options, ownPaths, salt }: Sources,
-): (images?: Hashes) => Present {
+): (images?: Hashes, installedMs?: number) => Present {
   const finishFingerprint = beginFingerprint(target, { salt, ownPaths });
   // Use a slow hash, because the value may be a password.
   const slowHash = (text: string): string => scryptSync(text, salt, 6, { N: 2 ** 11 }).toString("base64url");
@@ -77,10 +77,10 @@ export function beginInputs(
     options: Object.fromEntries(given.map(([flag, value]) => [flag, String(value)])),
     settings: Object.fromEntries(settings),
   };
-  return (images) => {
+  return (images, installedMs) => {
     if (target.file.start === undefined) throw new Error("Idemproof does not start this service");
     if (target.file.start.compose && !images) throw new Error("the service runs in images that may have been rebuilt");
-    const { fingerprint, changesSince, isOutdated } = finishFingerprint();
+    const { fingerprint, changesSince, isOutdated } = finishFingerprint(installedMs);
     const changesOf = (was: RunInputs): readonly string[] => [
       ...changedKeys(was.options, own.options),
       ...changesSince(was),

@@ -161,7 +161,7 @@ async function record(
 ): Promise<Judgement> {
   const clockSetMs = watchWallClock();
   await using journal = new Journal(path, given.onEvent);
-  const progressLog = given.resumption?.open(environments.first[1].target.images);
+  const progressLog = given.resumption?.open(environments.first[1].target.images, environments.preparation.installedMs);
   const numbering = numberingAfter(progressLog?.earlier);
   const stageOf = stageMaker(target, journal, secrets, given, numbering);
   const later = environments.others.then((others) => others.map(stageOf));

@@ -126,8 +126,8 @@ export interface Resumption {
   readonly command: string | undefined;
   /**
    * Compares the inputs with those of the last run, and opens the progress file. Call it when the service is up, with
-   * the digests of its images. A second call, made when the run starts over, discards what this run has saved so far.
-   * Returns undefined if the inputs cannot be compared.
+   * the digests of its images, and the `Date.now()` at which `start.install` has ended. A second call, made when the
+   * run starts over, discards what this run has saved so far. Returns undefined if the inputs cannot be compared.
    */
-  open(images?: Readonly<Record<string, string>>): ProgressLog | undefined;
+  open(images?: Readonly<Record<string, string>>, installedMs?: number): ProgressLog | undefined;
 }

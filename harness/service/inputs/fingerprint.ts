@@ -10,7 +10,7 @@ import { isWithin } from "../sandbox/paths.ts";
 import { isCopied } from "./copy-links.ts";
 import { isFile } from "./named-paths.ts";
 import { outsideInputsOf } from "./outside-inputs.ts";
-import { linkedTreesOf, type ProjectHashes, projectHashesOf } from "./project-hashes.ts";
+import { linkedTreesOf, type ProjectHashes, projectHashesOf, withBuiltFiles } from "./project-hashes.ts";
 import { changedVariable, shortVariableDigests } from "./shell-variables.ts";
 import { digestOfIdemproof, digestsOfTree, type PartDigest, stampOf } from "./tree-digests.ts";
 
@@ -49,13 +49,20 @@ interface Reading {
 
 /**
  * Hashes the project's sources. Call this before a run copies them, so that a later edit counts as a change. The
- * returned function hashes all else: call it after `start.install`. Both throw if they cannot tell what is used.
+ * returned function hashes all else: call it after `start.install`, with the `Date.now()` at which that has ended. Both
+ * throw if they cannot tell what is used.
  */
-export function beginFingerprint(target: Target, reading: Reading): () => TakenFingerprint {
+export function beginFingerprint(target: Target, reading: Reading): (installedMs?: number) => TakenFingerprint {
   const { salt, ownPaths = [], commands = commandsOf(target) } = reading;
   const extent = extentOf(target);
   const sources = projectHashesOf(target, extent, salt, ownPaths);
-  return () => finish(target, extent, sources, { salt, commands });
+  return (installedMs) => {
+    const built =
+      installedMs === undefined
+        ? sources
+        : withBuiltFiles(sources, projectHashesOf(target, extent, salt, ownPaths), extent, installedMs);
+    return finish(target, extent, built, { salt, commands });
+  };
 }
 
 export function changedKeys(was: Hashes, now: Hashes): readonly string[] {

@@ -12,7 +12,7 @@ import type { Target } from "../../model/target/target.ts";
 import { isRunFolder } from "../own-files.ts";
 import type { Extent } from "../sandbox/copy-extent.ts";
 import { planOf } from "../sandbox/copy-plan.ts";
-import { isWithin, withoutLinks } from "../sandbox/paths.ts";
+import { factsOf, isWithin, withoutLinks, withParents } from "../sandbox/paths.ts";
 import { isByproduct } from "./byproducts.ts";
 import { packageFoldersAmong } from "./outside-inputs.ts";
 import { digestOfFiles } from "./tree-digests.ts";
@@ -56,6 +56,28 @@ export function projectHashesOf(
     files.set(relative(extent.targetDirectory, path), digest.digest("base64url").slice(0, 12));
   }
   return { files: Object.fromEntries(files), texts };
+}
+
+/**
+ * Takes the files that a build has written or removed from `after`, because the service runs those. A later edit may
+ * have missed the service's copy, so such a file keeps its hash from `before`.
+ */
+export function withBuiltFiles(
+  before: ProjectHashes,
+  after: ProjectHashes,
+  { targetDirectory }: Extent,
+  installedMs: number,
+): ProjectHashes {
+  const files = Object.keys({ ...before.files, ...after.files }).flatMap((name) => {
+    const isBuilt = (): boolean => {
+      // For a removed file, the time of the nearest folder counts.
+      const facts = withParents(resolve(targetDirectory, name)).map(factsOf).find(Boolean);
+      return facts !== undefined && Math.floor(facts.ctimeMs) <= installedMs;
+    };
+    const digest = (before.files[name] !== after.files[name] && isBuilt() ? after : before).files[name];
+    return digest === undefined ? [] : [[name, digest] as const];
+  });
+  return { files: Object.fromEntries(files), texts: after.texts };
 }
 
 /** The folders of installed packages in the project, and the trees that the sandbox links instead of copying them. */

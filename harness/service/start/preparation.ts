@@ -32,6 +32,8 @@ type InstallOptions = Omit<StepOptions, "names"> & Pick<EnvironmentOptions, "ski
 /** All environments of a process share one instance. */
 export class Preparation {
   readonly ofStart: StartMigration;
+  /** The `Date.now()` at which `start.install` has ended. Undefined if the target has none. */
+  installedMs: number | undefined;
   readonly #migration: SharedMigration;
   #installed: Promise<void> | null;
   #stack: Promise<SharedStack> | null = null;
@@ -80,6 +82,7 @@ export class Preparation {
     const directory = resolve(base, start.directory ?? ".");
     this.#installed ??= installUnlessBuilt(target, { ...options, start, directory });
     await this.#installed;
+    if (start.install !== undefined) this.installedMs ??= Date.now();
   }
 
   async apply(reaper: Reaper, given: MigrationOptions, onMigrated?: () => Promise<void>): Promise<void> {
