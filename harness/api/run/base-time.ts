@@ -5,7 +5,7 @@
 import type { Event } from "../../model/run/event.ts";
 
 /** The base also checks out its files, plays baselines, and stops. Its migration may lack the cache that the branch had. */
-const MARGIN = 1.3;
+const MARGIN = 1.2;
 /** Each failed trial needs a control run too. */
 const CONTROL_MS = 1_000;
 const SETUP_PHASES = ["start", "recording"];

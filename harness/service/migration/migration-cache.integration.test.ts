@@ -88,6 +88,7 @@ test("a slow migration is reused until something changes that it has used", asyn
 
   await write("migrations/1", "uno");
   expect(await start()).toBe("uno+far!");
+  expect(warnings.at(-1)).toMatch(/^the migration runs again, because migrations\/1 has changed.*migrate\.inputs/);
   await write("migrations/2", "two");
   expect(await start()).toBe("uno+two+far!");
   await rm(join(folder, "migrations/2"));

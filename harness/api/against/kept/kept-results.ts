@@ -8,6 +8,7 @@ import { judgedFile } from "../../judge/judged-file.ts";
 import { reportOf } from "../../reports/run-report.ts";
 import type { Present, RunInputs } from "../../resume/run-inputs.ts";
 import { groupsOf, type Judged } from "../base-work.ts";
+import { wholeResult } from "../comparison.ts";
 import { changesSince } from "./base-inputs.ts";
 import { entriesOf, keepEntry, markUsed } from "./cache-folder.ts";
 
@@ -54,11 +55,10 @@ export class KeptResults {
 
 /** Whether the base has played all its work. If it has lost a route that the branch could test, another start may get further. */
 export function isWhole(base: Judged, branch: Judged): boolean {
-  const isCut = base.report.scenarios.some(({ skipKind }) => skipKind === "no-time" || skipKind === "bail");
   const isLost = ({ facts: { route, isUnfinished, notTested } }: RouteGroup): boolean =>
     isUnfinished === true ||
     (notTested !== undefined && groupsOf(branch, route).every(({ facts }) => !facts.notTested));
-  return base.report.ending === "done" && !isCut && !groupsOf(base).some(isLost);
+  return wholeResult(base) === base && !groupsOf(base).some(isLost);
 }
 
 async function judged(history: Buffer): Promise<Judged> {
