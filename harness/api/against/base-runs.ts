@@ -8,6 +8,7 @@ import { warn } from "../../core/warning.ts";
 import type { Scenario } from "../../model/run/scenario.ts";
 import { redacted, secretsOf } from "../../model/target/secrets.ts";
 import type { DescribedTarget } from "../../model/target/target.ts";
+import { WIND_DOWN_MS } from "../../operations/run/budget.ts";
 import { reportOf } from "../reports/run-report.ts";
 import { shownPath } from "../reports/shown-path.ts";
 import type { Present } from "../resume/run-inputs.ts";
@@ -16,6 +17,7 @@ import { ONLY_PROGRESS } from "../run/only-progress.ts";
 import { withRoutesInCode } from "../run/routes-in-code.ts";
 import { prefixed } from "../run/run-parts.ts";
 import type { TargetPart } from "../target/target-parts.ts";
+import { Unproved } from "./base-proof.ts";
 import { BaseService } from "./base-service.ts";
 import { groupsOf, type Judged } from "./base-work.ts";
 import { baseInputsOf } from "./kept/base-inputs.ts";
@@ -37,7 +39,7 @@ interface Learnt {
 }
 
 export class BaseRuns implements AsyncDisposable {
-  readonly service: BaseService;
+  readonly #service: BaseService;
   readonly #part: TargetPart;
   readonly #commit: string;
   readonly #ofBranch: RunOptions;
@@ -54,7 +56,7 @@ export class BaseRuns implements AsyncDisposable {
     this.#commit = commit;
     this.#ofBranch = options;
     this.#options = { ...options, directory: logs, progress };
-    this.service = new BaseService(part, commit, {
+    this.#service = new BaseService(part, commit, {
       logs,
       signal: options.signal,
       onStep: progress.step,
@@ -67,7 +69,7 @@ export class BaseRuns implements AsyncDisposable {
 
   /** Notes for the report on how the base ran. */
   get notes(): readonly string[] {
-    return [...new Set([...this.service.notes, ...this.#keptNotes])];
+    return [...new Set([...this.#service.notes, ...this.#keptNotes])];
   }
 
   /** Returns the reason if the base has no result. The result may have more trials than `scenarios` ask for. */
@@ -79,10 +81,10 @@ export class BaseRuns implements AsyncDisposable {
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
-    await this.service[Symbol.asyncDispose]();
+    await this.#service[Symbol.asyncDispose]();
   }
 
-  async #play(scenarios: readonly Scenario[], branch: Judged): Promise<Judged> {
+  async #play(scenarios: readonly Scenario[], branch: Judged): Promise<Judged | string> {
     if (this.#kept === undefined) this.#kept = await this.#openCache();
     const [kept, learnt, name] = [this.#kept, learntBy(branch), this.#commit.slice(0, 8)];
     const pieces = piecesOf(scenarios, learnt);
@@ -92,18 +94,20 @@ export class BaseRuns implements AsyncDisposable {
       this.#keptNotes = [...found.notes, note];
       return found.base;
     }
+    if (performance.now() + WIND_DOWN_MS > (this.#options.size.scenariosUntil ?? Infinity))
+      return "--budget ended the run before the base had started";
     const again = found?.whyNot ? `. Its kept results do not serve, because ${found.whyNot}` : "";
     warn(escaped(`starting the merge base ${name}, to see what is old${again}`));
     this.#keptNotes = [];
     // The service returns only after it has proved that it ran its own code.
-    const base = await this.service.run((target) => runBase(target, scenarios, learnt, this.#options));
+    const base = await this.#service.run((target) => runBase(target, scenarios, learnt, this.#options));
     if (kept && !this.#options.signal.aborted) await this.#keep(kept, base, branch, pieces).catch(sayNotKept);
     return base;
   }
 
   async #openCache(): Promise<Kept | null> {
     const { target, folder } = this.#part;
-    const copy = await this.service.unbuilt();
+    const copy = await this.#service.unbuilt();
     if (target.file.start?.cache === false) return null;
     try {
       const present = baseInputsOf(target, copy, this.#commit, this.#ofBranch);
@@ -118,7 +122,7 @@ export class BaseRuns implements AsyncDisposable {
     if (present.isOutdated()) throw new Error("a package or a file outside its folder changed while it ran");
     build.keep();
     const history = join(this.#options.directory, "history.ndjson");
-    if (isWhole(base, branch)) await results.keep(history, { pieces, notes: this.service.notes });
+    if (isWhole(base, branch)) await results.keep(history, { pieces, notes: this.#service.notes });
   }
 }
 
@@ -154,5 +158,7 @@ function whyNotStarted(error: unknown, { file }: DescribedTarget, { signal, dire
   const { headline, code } = asFailure(error);
   const logs = code === "unavailable" ? "" : `. Its logs are in ${shownPath(directory)}`;
   const cause = headline.replace(/[;.] its (last lines|output).*/i, "");
-  return redacted(`the base does not start: ${cause}${logs}`, secretsOf(file));
+  const subject =
+    error instanceof Unproved ? "the base has not proved that it ran its own code" : "the base does not start";
+  return redacted(`${subject}: ${cause}${logs}`, secretsOf(file));
 }

@@ -81,7 +81,13 @@ async function project(saved = SAVED) {
     mkdirSync(dirname(join(root, name)), { recursive: true });
     appendFileSync(join(root, name), text);
   };
-  const run = async (given: Partial<ResumeChoices> = {}, compared = {}, install = () => {}, images = {}, startMs = 0) => {
+  const run = async (
+    given: Partial<ResumeChoices> = {},
+    compared = {},
+    install = () => {},
+    images = {},
+    startMs = 0,
+  ) => {
     const [parts, said] = [await partsAt(path), [] as string[]];
     using _ = redirectWarnings((text) => said.push(text));
     const choices = withKeptOptions(parts, { resume: true, reportDir: directory, ...given });

@@ -288,5 +288,7 @@ async function runOnce(
   const judgement = await runOn(part.target, part.resumption);
   if (since === undefined) return finished === undefined ? await conclude(judgement) : finished;
   const { againstBase } = await import("../against/merge-base.ts");
-  return await conclude(await againstBase(judgement, { part, since, scenarios, known, options, runAgain: runOn }));
+  const { withRepairs } = await import("../against/base-repairs.ts");
+  const comparing = { part, since, scenarios, known, options, runAgain: runOn };
+  return await conclude(await withRepairs(await againstBase(judgement, comparing), comparing));
 }

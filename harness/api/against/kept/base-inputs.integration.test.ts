@@ -47,7 +47,11 @@ async function pullRequest() {
     execFileSync("git", words.split(" "), { cwd: directory, stdio: "pipe" });
   const take = async (choices: SizeOptions = {}) => {
     const [part] = await partsAt(join(directory, "target.yaml"));
-    const [logs, { signal }, progress] = [join(directory, "reports"), new AbortController(), { step() {}, scenario() {} }];
+    const [logs, { signal }, progress] = [
+      join(directory, "reports"),
+      new AbortController(),
+      { step() {}, scenario() {} },
+    ];
     await using service = new BaseService(part, "main", { logs, signal, onStep() {} });
     const options = engineOptionsOf(part, choices, { size: sizeOf(choices), directory: logs, signal, progress });
     const present = baseInputsOf(part.target, await service.unbuilt(), "salt", options);

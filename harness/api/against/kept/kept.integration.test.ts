@@ -49,14 +49,18 @@ test("a pull request builds, migrates, and starts its base only as often as its 
     "target.yaml": TARGET,
   });
   const git = (...words: string[]) =>
-    execFileSync("git", ["-c", "user.name=a", "-c", "user.email=a@example.com", ...words], { cwd: directory, stdio: "pipe" });
+    execFileSync("git", ["-c", "user.name=a", "-c", "user.email=a@example.com", ...words], {
+      cwd: directory,
+      stdio: "pipe",
+    });
   const write = (file: string, text: string) => {
     mkdirSync(dirname(join(directory, file)), { recursive: true });
     writeFileSync(join(directory, file), text);
   };
   /** Each push gets a fresh install, as in CI. */
   const push = async (server: string, route: string, amount = 5) => {
-    for (const name of ["node_modules", "dist", "reports"]) rmSync(join(directory, name), { recursive: true, force: true });
+    for (const name of ["node_modules", "dist", "reports"])
+      rmSync(join(directory, name), { recursive: true, force: true });
     write("node_modules/amount/index.js", `module.exports = ${amount};`);
     write("server.cjs", server);
     const words = ["run", "target.yaml", "--quick", "--only", "retry-after-answer", "--against", "main", "--verbose"];
