@@ -8,14 +8,15 @@ import { existsSync, statSync } from "node:fs";
 import { basename, delimiter, dirname, join, resolve } from "node:path";
 import { Failure } from "../../core/fail.ts";
 import { orElse } from "../../core/or-else.ts";
+import { remembered } from "../../core/remembered.ts";
 import { copyBaseOf } from "../../core/user-paths.ts";
 import { looksLikeTest } from "../../journeys/changes/run-files.ts";
 import { OWN_CODE } from "../../service/inputs/file-tree.ts";
 import { isFile } from "../../service/inputs/named-paths.ts";
 import { type RanCode } from "../../service/ran-code/code-notes.ts";
 import type { ProcessFacts } from "../../service/ran-code/process-facts.ts";
-import { foldersAround, isWithin, withoutLinks } from "../../service/sandbox/paths.ts";
-import { type CodeVersions, packageNameIn } from "./code-versions.ts";
+import { foldersAround, isWithin, withoutLinks, withParents } from "../../service/sandbox/paths.ts";
+import { type CodeVersions, packageNameIn, sizeOf } from "./code-versions.ts";
 import { CompiledMarks } from "./compiled-marks.ts";
 
 /** The base has not proved that it ran its own code. */
@@ -52,6 +53,8 @@ export class BaseProof {
   readonly #versions: CodeVersions;
   readonly #marks: CompiledMarks;
   readonly #packages: ReadonlyMap<string, string>;
+  /** The name of the package in each folder, or "". */
+  readonly #names = new Map<string, string>();
   readonly #beganMs: number;
   readonly #pythonRoots: readonly string[];
 
@@ -123,8 +126,7 @@ export class BaseProof {
     if (this.#isInBase(path) || this.#isNew(path)) return !isInstalled || isChangedPackage() ? "base" : "other";
     if (isInstalled) return path.includes("/node_modules/") && isChangedPackage() ? this.#builtElsewhere(path) : "other";
     const isForeign = isWithin(path, [...SYSTEM_FOLDERS, OWN_CODE]) || this.#isOfOtherProject(path);
-    const isEmpty = orElse(() => statSync(path).size, 0) === 0;
-    return isForeign || isEmpty || !SCRIPT.test(path) ? "other" : this.#builtElsewhere(path);
+    return isForeign || sizeOf(path) === 0 || !SCRIPT.test(path) ? "other" : this.#builtElsewhere(path);
   }
 
   /** If the program `mayBeService`, a change in a language without marks is enough for a doubt. */
@@ -180,7 +182,8 @@ export class BaseProof {
   }
 
   #packageOf(path: string): string | undefined {
-    return foldersAround(dirname(path)).map(packageNameIn).find(Boolean);
+    const nameIn = (folder: string): string => remembered(this.#names, folder, () => packageNameIn(folder) ?? "");
+    return withParents(dirname(path)).map(nameIn).find(Boolean);
   }
 
   /** Whether a file outside the repository belongs to another package or repository. */
@@ -188,9 +191,10 @@ export class BaseProof {
     const { root } = this.#versions.changes;
     const original = path.slice(copyBaseOf(path).length);
     if (isWithin(original, [root])) return false;
-    const name = this.#packageOf(original);
+    const around = foldersAround(dirname(original)).filter((one) => !isWithin(root, [one]));
+    const name = around.map(packageNameIn).find(Boolean);
     if (name !== undefined) return !this.#packages.has(name) && name !== packageNameIn(root);
-    return foldersAround(dirname(original)).some((one) => !isWithin(root, [one]) && existsSync(join(one, ".git")));
+    return around.some((one) => existsSync(join(one, ".git")));
   }
 
   /** A repository may hold only the settings and the migrations of a ready-made server. */

@@ -5,6 +5,7 @@ import { join } from "node:path";
 import { expect, onTestFinished, test, vi } from "vitest";
 import { pullRequest } from "../../dev/testing/pull-request.ts";
 import { temporaryFiles } from "../../dev/testing/temporary-files.ts";
+import { git } from "../../journeys/changes/git.ts";
 import type { Target } from "../../model/target/target.ts";
 import { Reaper } from "../../service/process/reaper.ts";
 import { serviceDirectory } from "../../service/sandbox/copy-extent.ts";
@@ -147,6 +148,14 @@ test("the base is refused if a script hides its Python packages", { tags: ["pyth
   await expect(wordOfBase(request)).rejects.toMatchObject(refusal("PYTHONPATH"));
 });
 
+test("the base is refused if Python imports the user's changed file", { tags: "python" }, async () => {
+  const { source, ...request } = await pythonRequest("python start.py");
+  request.write({ "start.py": `import sys\nsys.path.insert(0, "${source}")\nimport shop.main` });
+  git(request.root, ["add", "start.py"]);
+  git(request.root, "-c user.name=a -c user.email=a@example.com commit -m start".split(" "));
+  await expect(wordOfBase(request)).rejects.toMatchObject(refusal("the branch's src/shop/routes/tips.py"));
+});
+
 test("a Go program counts only if the base has built it", { tags: "go" }, async () => {
   const main = (word: string) => `package main\nimport "time"\nfunc main() { println("says ${word}"); time.Sleep(time.Hour) }`;
   const files = { ...IGNORED, "go.mod": "module example.com/shop\n", "main.go": main("base") };
@@ -165,4 +174,19 @@ test("the base is refused if its service is an unknown program", async () => {
   const request = await pullRequest({ "main.rs": "base" }, { command: "echo says nothing; exec sleep 999" });
   request.write({ "main.rs": "branch" });
   await expect(wordOfBase(request)).rejects.toMatchObject(refusal("ran no code of the base"));
+});
+
+test("a JAR counts only if the base has built it", { tags: ["maven", "linux"] }, async () => {
+  const main = (word: string) =>
+    `package shop; public class Main { public static void main(String[] all) throws Exception { System.out.println("says ${word}"); Thread.sleep(999000); } }`;
+  const files = { ...IGNORED, "src/Main.java": main("base") };
+  const build = (jar: string) => `javac -d dist/classes src/Main.java && jar cfe ${jar} shop.Main -C dist/classes .`;
+  const jar = join(await temporaryFiles(), "shop.jar");
+  const outside = await pullRequest(files, { command: `java -jar ${jar}` });
+  outside.write({ "src/Main.java": main("branch") });
+  execFileSync("sh", ["-c", build(jar)], { cwd: outside.root });
+  await expect(wordOfBase(outside)).rejects.toMatchObject(refusal(jar));
+  const inside = await pullRequest(files, { install: build("dist/shop.jar"), command: "java -jar dist/shop.jar" });
+  inside.write({ "src/Main.java": main("branch") });
+  expect(await wordOfBase(inside)).toBe("base");
 });

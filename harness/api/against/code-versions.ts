@@ -3,6 +3,7 @@ import { readFileSync, statSync } from "node:fs";
 import { basename, dirname, join, relative } from "node:path";
 import { grouped } from "../../core/grouped.ts";
 import { orElse } from "../../core/or-else.ts";
+import { remembered } from "../../core/remembered.ts";
 import type { GitChanges } from "../../journeys/changes/git-changes.ts";
 import { projectText } from "../../service/machine/files.ts";
 import { isWithin, withParents } from "../../service/sandbox/paths.ts";
@@ -13,6 +14,8 @@ export class CodeVersions {
   readonly baseRoot: string;
   readonly #changed: ReadonlyMap<string, readonly string[]>;
   readonly #all: ReadonlyMap<string, readonly string[]>;
+  /** The files of the base, by their name and size. */
+  readonly #sizes = new Map<string, ReadonlyMap<number, readonly string[]>>();
 
   constructor(changes: GitChanges, baseRoot: string) {
     this.changes = changes;
@@ -29,7 +32,12 @@ export class CodeVersions {
 
   /** Whether `path` has the name and the content of a file of the base. */
   isOfBase(path: string): boolean {
-    return (this.#all.get(basename(path)) ?? []).some((file) => areEqual(path, join(this.baseRoot, file)));
+    const name = basename(path);
+    // A service loads thousands of files, and many are called `index.js`.
+    const bySize = remembered(this.#sizes, name, () =>
+      grouped((this.#all.get(name) ?? []).map((file) => join(this.baseRoot, file)), sizeOf),
+    );
+    return bySize.size > 0 && (bySize.get(sizeOf(path)) ?? []).some((one) => areEqual(path, one));
   }
 
   /** For each changed file, the nearest folder that has one of these manifests. Relative to the repository's root. */
@@ -63,10 +71,13 @@ export function packageNameIn(folder: string): string | undefined {
 
 /** Empty files, such as most `__init__.py`, are never equal, because they say nothing about their origin. */
 export function areEqual(one: string, other: string): boolean {
-  return orElse(() => {
-    const { size } = statSync(one);
-    return size > 0 && size === statSync(other).size && readFileSync(one).equals(readFileSync(other));
-  }, false);
+  const size = sizeOf(one);
+  return size > 0 && size === sizeOf(other) && orElse(() => readFileSync(one).equals(readFileSync(other)), false);
+}
+
+/** Zero if the file is missing. */
+export function sizeOf(path: string): number {
+  return orElse(() => statSync(path, { throwIfNoEntry: false })?.size ?? 0, 0);
 }
 
 /** The ends of a path, longest first: `a/b/c`, `b/c`, and `c`. A copy of a folder has each file under one of them. */

@@ -103,8 +103,8 @@ function copiesOf(versions: CodeVersions): readonly PackageCopy[] {
     folder,
     ...[folder, join(folder, ".pnpm")].flatMap((one) => entriesOf(one).map(({ name }) => join(one, name, "node_modules"))),
   ]);
-  const names = [...new Set([...packages.keys(), ...declared])];
-  const paths = holders.filter((one) => existsSync(one)).flatMap((one) => names.map((name) => ({ name, path: join(one, name) })));
+  const isWanted = (name: string): boolean => packages.has(name) || declared.has(name);
+  const paths = holders.flatMap((one) => namesIn(one).filter(isWanted).map((name) => ({ name, path: join(one, name) })));
   const copies = paths.flatMap(({ name, path }) => {
     const source = packages.get(packageNameIn(path) ?? "");
     const copy = source === undefined ? "" : relative(root, withoutLinks(path));
@@ -113,6 +113,13 @@ function copiesOf(versions: CodeVersions): readonly PackageCopy[] {
     return declared.has(name) || versions.changedIn(source).some(isCopied) ? [[copy, source] as const] : [];
   });
   return [...new Map(copies)].map(([copy, source]) => ({ source, copy }));
+}
+
+function namesIn(packages: string): readonly string[] {
+  if (!existsSync(packages)) return [];
+  return entriesOf(packages).flatMap(({ name }) =>
+    name.startsWith("@") ? entriesOf(join(packages, name)).map((inner) => `${name}/${inner.name}`) : name,
+  );
 }
 
 function localDependenciesOf({ changes: { files, textOf } }: CodeVersions): ReadonlySet<string> {

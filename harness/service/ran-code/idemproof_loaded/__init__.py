@@ -1,3 +1,14 @@
+"""Runs in each Python process of the merge base. It appends its id, and the path of each module, to a file."""
+
+import contextlib
+import os
+import sys
+from types import ModuleType
+from typing import Any, Callable, Mapping, Tuple
+
+PATCHES = {}  # type: Mapping[str, Callable[[ModuleType], None]]
+
+
 def start() -> None:
     """Python has audit hooks since 3.8. An older one writes no notes, and counts as any other interpreter."""
     notes = os.environ.get("IDEMPROOF_LOADED", "")
