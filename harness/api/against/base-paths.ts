@@ -30,7 +30,12 @@ export class BasePaths {
   /** The folders of the base that Python must search before its installed packages. */
   readonly python: readonly string[];
 
-  private constructor(moves: ReadonlyMap<string, string>, python: readonly string[], read: Variables, copy: ProjectCopy) {
+  private constructor(
+    moves: ReadonlyMap<string, string>,
+    python: readonly string[],
+    read: Variables,
+    copy: ProjectCopy,
+  ) {
     this.#moves = moves;
     this.python = python;
     const variables = variablesInCopy(ownEnvironment(), copy);

@@ -13,11 +13,12 @@ import { copyBaseOf } from "../../core/user-paths.ts";
 import { looksLikeTest } from "../../journeys/changes/run-files.ts";
 import { OWN_CODE } from "../../service/inputs/file-tree.ts";
 import { isFile } from "../../service/inputs/named-paths.ts";
-import { type RanCode } from "../../service/ran-code/code-notes.ts";
+import type { RanCode } from "../../service/ran-code/code-notes.ts";
 import type { ProcessFacts } from "../../service/ran-code/process-facts.ts";
 import { foldersAround, isWithin, withoutLinks, withParents } from "../../service/sandbox/paths.ts";
 import { type CodeVersions, packageNameIn, sizeOf } from "./code-versions.ts";
 import { CompiledMarks } from "./compiled-marks.ts";
+import { isSetting } from "./ignored-settings.ts";
 
 /** The base has not proved that it ran its own code. */
 export class Unproved extends Failure {
@@ -94,7 +95,8 @@ export class BaseProof {
     const { program, args, directory, archives, hasChildren } = facts;
     const name = basename(program);
     if (HOOKED.test(name) && isHooked) return [];
-    if (!HOOKED.test(name) && !INTERPRETERS.test(name)) return [this.#ofProgram(resolve(directory, program), !hasChildren)];
+    if (!HOOKED.test(name) && !INTERPRETERS.test(name))
+      return [this.#ofProgram(resolve(directory, program), !hasChildren)];
     const paths = args.flatMap((one) => one.split(delimiter)).map((one) => this.#lasting(resolve(directory, one)));
     return [
       ...paths.filter((path) => SCRIPT.test(path) && isFile(path)).map((path) => this.#ofScript(path)),
@@ -124,9 +126,11 @@ export class BaseProof {
     if (this.#versions.isOfBase(path)) return "base";
     const isChangedPackage = (): boolean => this.#packages.has(this.#packageOf(path) ?? "");
     if (this.#isInBase(path) || this.#isNew(path)) return !isInstalled || isChangedPackage() ? "base" : "other";
-    if (isInstalled) return path.includes("/node_modules/") && isChangedPackage() ? this.#builtElsewhere(path) : "other";
+    if (isInstalled)
+      return path.includes("/node_modules/") && isChangedPackage() ? this.#builtElsewhere(path) : "other";
     const isForeign = isWithin(path, [...SYSTEM_FOLDERS, OWN_CODE]) || this.#isOfOtherProject(path);
-    return isForeign || sizeOf(path) === 0 || !SCRIPT.test(path) ? "other" : this.#builtElsewhere(path);
+    const isCode = SCRIPT.test(path) && sizeOf(path) > 0 && !isSetting(path, this.#versions.changes);
+    return isForeign || !isCode ? "other" : this.#builtElsewhere(path);
   }
 
   /** If the program `mayBeService`, a change in a language without marks is enough for a doubt. */
@@ -200,6 +204,8 @@ export class BaseProof {
   /** A repository may hold only the settings and the migrations of a ready-made server. */
   #hasCode(): boolean {
     const { files, changed } = this.#versions.changes;
-    return [...files, ...changed].some((file) => [SCRIPT, MARKED, UNMARKED].some((kind) => kind.test(file)) && !looksLikeTest(file));
+    return [...files, ...changed].some(
+      (file) => [SCRIPT, MARKED, UNMARKED].some((kind) => kind.test(file)) && !looksLikeTest(file),
+    );
   }
 }

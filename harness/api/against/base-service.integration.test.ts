@@ -42,16 +42,19 @@ function setVariable(name: string, value: string): void {
   onTestFinished(() => void vi.unstubAllEnvs());
 }
 
-test.each(["sh start.sh", "npm start", "NODE_OPTIONS= node server.js"])("`%s` runs the base's code", async (command) => {
-  const files = {
-    "server.js": says('"base"'),
-    "start.sh": "node server.js; true",
-    "package.json": JSON.stringify({ name: "shop", scripts: { start: "node server.js" } }),
-  };
-  const request = await pullRequest(files, { command });
-  request.write({ "server.js": says('"branch"') });
-  expect(await wordOfBase(request)).toBe("base");
-});
+test.each(["sh start.sh", "npm start", "NODE_OPTIONS= node server.js"])(
+  "`%s` runs the base's code",
+  async (command) => {
+    const files = {
+      "server.js": says('"base"'),
+      "start.sh": "node server.js; true",
+      "package.json": JSON.stringify({ name: "shop", scripts: { start: "node server.js" } }),
+    };
+    const request = await pullRequest(files, { command });
+    request.write({ "server.js": says('"branch"') });
+    expect(await wordOfBase(request)).toBe("base");
+  },
+);
 
 test("the base gets its own version of a folder into which the branch was copied", async () => {
   const release = await temporaryFiles({ "server.js": says('"branch"') });
@@ -65,7 +68,10 @@ test("the base gets its own version of a folder into which the branch was copied
 test.each([
   ["as the service", (path: string) => ({ command: `node ${path}` })],
   ["through its own file", () => ({})],
-  ["in a step", (path: string) => ({ command: "node other.js", prepare: `node -e 'require("${path}"); process.exit()'` })],
+  [
+    "in a step",
+    (path: string) => ({ command: "node other.js", prepare: `node -e 'require("${path}"); process.exit()'` }),
+  ],
 ])("the base is refused if it runs a bundle from outside %s", async (_, startOf) => {
   const bundle = join(await temporaryFiles({ "bundle.js": says('"branch"') }), "bundle.js");
   const files = { "server.js": `require("${bundle}");`, "other.js": says('"base"'), "word.ts": "base" };
@@ -157,7 +163,8 @@ test("the base is refused if Python imports the user's changed file", { tags: "p
 });
 
 test("a Go program counts only if the base has built it", { tags: "go" }, async () => {
-  const main = (word: string) => `package main\nimport "time"\nfunc main() { println("says ${word}"); time.Sleep(time.Hour) }`;
+  const main = (word: string) =>
+    `package main\nimport "time"\nfunc main() { println("says ${word}"); time.Sleep(time.Hour) }`;
   const files = { ...IGNORED, "go.mod": "module example.com/shop\n", "main.go": main("base") };
   const program = join(await temporaryFiles(), "shop");
   const launcher = `require("child_process").spawn("${program}", { stdio: "inherit" });`;

@@ -35,7 +35,10 @@ export class CodeVersions {
     const name = basename(path);
     // A service loads thousands of files, and many are called `index.js`.
     const bySize = remembered(this.#sizes, name, () =>
-      grouped((this.#all.get(name) ?? []).map((file) => join(this.baseRoot, file)), sizeOf),
+      grouped(
+        (this.#all.get(name) ?? []).map((file) => join(this.baseRoot, file)),
+        sizeOf,
+      ),
     );
     return bySize.size > 0 && (bySize.get(sizeOf(path)) ?? []).some((one) => areEqual(path, one));
   }
@@ -43,7 +46,9 @@ export class CodeVersions {
   /** For each changed file, the nearest folder that has one of these manifests. Relative to the repository's root. */
   changedProjects(manifests: readonly string[]): readonly string[] {
     const { root, changed } = this.changes;
-    const all = new Set(manifests.flatMap((name) => this.#all.get(name) ?? []).map((file) => join(root, dirname(file))));
+    const all = new Set(
+      manifests.flatMap((name) => this.#all.get(name) ?? []).map((file) => join(root, dirname(file))),
+    );
     const nearest = changed.flatMap((file) => withParents(dirname(join(root, file))).find((one) => all.has(one)) ?? []);
     return [...new Set(nearest)].map((folder) => relative(root, folder));
   }

@@ -23,7 +23,9 @@ export function outsideCopiesIn(text: string, versions: CodeVersions): readonly 
   const folders = new Set(named.flatMap((path) => foldersAround(isFile(path) ? dirname(path) : path)).filter(isApart));
   const copies = [...folders].flatMap((folder) => {
     const sources = changed.flatMap((file) =>
-      endsOf(file).flatMap((end) => (versions.branchFileAt(join(folder, end)) === file ? file.slice(0, -end.length) : [])),
+      endsOf(file).flatMap((end) =>
+        versions.branchFileAt(join(folder, end)) === file ? file.slice(0, -end.length) : [],
+      ),
     );
     return sources.slice(0, 1).map((source) => ({ folder, source }));
   });

@@ -101,10 +101,16 @@ function copiesOf(versions: CodeVersions): readonly PackageCopy[] {
   const folders = packageFoldersIn(root).filter((one) => basename(one) === "node_modules");
   const holders = folders.flatMap((folder) => [
     folder,
-    ...[folder, join(folder, ".pnpm")].flatMap((one) => entriesOf(one).map(({ name }) => join(one, name, "node_modules"))),
+    ...[folder, join(folder, ".pnpm")].flatMap((one) =>
+      entriesOf(one).map(({ name }) => join(one, name, "node_modules")),
+    ),
   ]);
   const isWanted = (name: string): boolean => packages.has(name) || declared.has(name);
-  const paths = holders.flatMap((one) => namesIn(one).filter(isWanted).map((name) => ({ name, path: join(one, name) })));
+  const paths = holders.flatMap((one) =>
+    namesIn(one)
+      .filter(isWanted)
+      .map((name) => ({ name, path: join(one, name) })),
+  );
   const copies = paths.flatMap(({ name, path }) => {
     const source = packages.get(packageNameIn(path) ?? "");
     const copy = source === undefined ? "" : relative(root, withoutLinks(path));
@@ -125,7 +131,10 @@ function namesIn(packages: string): readonly string[] {
 function localDependenciesOf({ changes: { files, textOf } }: CodeVersions): ReadonlySet<string> {
   const manifests = files.filter((file) => basename(file) === "package.json");
   const names = manifests.flatMap((file) => {
-    const { dependencies, devDependencies, optionalDependencies } = orElse(() => JSON.parse(textOf(file) ?? "") ?? {}, {});
+    const { dependencies, devDependencies, optionalDependencies } = orElse(
+      () => JSON.parse(textOf(file) ?? "") ?? {},
+      {},
+    );
     const all = Object.entries({ ...dependencies, ...devDependencies, ...optionalDependencies });
     return all.flatMap(([name, version]) => (LOCAL_VERSION.test(String(version)) ? name : []));
   });

@@ -43,10 +43,12 @@ function editableRoots(site: string, root: string): readonly string[] {
   const folders = entriesOf(site).flatMap(({ name }) => {
     if (name.endsWith(".pth")) return fileText(join(site, name)).match(/^\/.*/gm) ?? [];
     if (!/^_+editable.*\.py$/.test(name)) return [];
-    return [...fileText(join(site, name)).matchAll(/'([\w.]+)'[:,] '(\/[^']*)'/g)].flatMap(([, module = "", path = ""]) => {
-      const [folder, end] = [path.replace(/(\/__init__)?\.py$/, ""), `/${module.replaceAll(".", "/")}`];
-      return folder.endsWith(end) ? folder.slice(0, -end.length) : [];
-    });
+    return [...fileText(join(site, name)).matchAll(/'([\w.]+)'[:,] '(\/[^']*)'/g)].flatMap(
+      ([, module = "", path = ""]) => {
+        const [folder, end] = [path.replace(/(\/__init__)?\.py$/, ""), `/${module.replaceAll(".", "/")}`];
+        return folder.endsWith(end) ? folder.slice(0, -end.length) : [];
+      },
+    );
   });
   return folders.map(withoutLinks).flatMap((path) => (isWithin(path, [root]) ? relative(root, path) : []));
 }

@@ -94,7 +94,8 @@ export function noteImage(image: NotedImage): void {
 function append(name: string, note: object): void {
   const folder = process.env[CODE_NOTES];
   // Ignore a failure, which must not stop a cleanup. The proof then lacks this note.
-  if (folder !== undefined) orElse(() => appendFileSync(join(folder, "notes", name), `${JSON.stringify(note)}\n`), undefined);
+  if (folder !== undefined)
+    orElse(() => appendFileSync(join(folder, "notes", name), `${JSON.stringify(note)}\n`), undefined);
 }
 
 function roleOf({ sender, isStep }: StartCommand): Role | undefined {

@@ -2,9 +2,9 @@
 import { spawnSync } from "node:child_process";
 import { readlinkSync } from "node:fs";
 import { orElse } from "../../core/or-else.ts";
+import { programsOf } from "../inputs/command-programs.ts";
 import { fileText } from "../machine/files.ts";
 import { TOOL_LIMIT } from "../machine/program.ts";
-import { programsOf } from "../inputs/command-programs.ts";
 import { childrenByParent, idsIn, workingMembersOf } from "../process/process-group.ts";
 
 export interface ProcessFacts {
@@ -49,7 +49,10 @@ function processesInProc(group: number): readonly ProcessFacts[] {
 /** For macOS, which has no `/proc`. There, `comm` is the path by which the program was called. */
 export function processesByPs(group: number, directory: string): readonly ProcessFacts[] {
   const rowsOf = (column: string) => {
-    const { stdout } = spawnSync("ps", ["-Aww", "-o", `pid=,ppid=,pgid=,${column}=`], { encoding: "utf8", ...TOOL_LIMIT });
+    const { stdout } = spawnSync("ps", ["-Aww", "-o", `pid=,ppid=,pgid=,${column}=`], {
+      encoding: "utf8",
+      ...TOOL_LIMIT,
+    });
     const rows = [...(stdout ?? "").matchAll(/^ *(\d+) +(\d+) +(\d+) +(.*)$/gm)];
     return rows.flatMap(([, pid, parent, of, text = ""]) => (Number(of) === group ? { pid, parent, text } : []));
   };
@@ -59,6 +62,14 @@ export function processesByPs(group: number, directory: string): readonly Proces
     if (hasChildren && /(^|\/)(ba|da|z)?sh$/.test(program)) return [];
     const args = lines.find((one) => one.pid === pid)?.text.split(" ") ?? [];
     const path = program.includes("/") ? program : (programsOf([program], directory).paths[0] ?? `/bin/${program}`);
-    return { pid: Number(pid), pythonPath: [], program: path, args: args.slice(1), directory, archives: [], hasChildren };
+    return {
+      pid: Number(pid),
+      pythonPath: [],
+      program: path,
+      args: args.slice(1),
+      directory,
+      archives: [],
+      hasChildren,
+    };
   });
 }

@@ -33,7 +33,10 @@ export async function runStep(
   signal.throwIfAborted();
   options.onStep(`running start.${step}`);
   const log = join(options.logs, `${step}.log`);
-  const process = await reaper.start({ ...targetCommand(options, command, options.names, log), isStep: step !== "install" });
+  const process = await reaper.start({
+    ...targetCommand(options, command, options.names, log),
+    isStep: step !== "install",
+  });
   const patience = new Patience({ process, databases: options.databases }, start.prepareMs, (progress) =>
     options.onStep(`running start.${step}: ${progress}`),
   );

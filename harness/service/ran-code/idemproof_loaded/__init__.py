@@ -3,10 +3,9 @@
 import contextlib
 import os
 import sys
-from types import ModuleType
-from typing import Any, Callable, Mapping, Tuple
+from typing import Any, Tuple
 
-PATCHES = {}  # type: Mapping[str, Callable[[ModuleType], None]]
+PATCHES = {}  # type: dict[str, object]
 
 
 def start() -> None:
