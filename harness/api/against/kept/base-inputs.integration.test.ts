@@ -58,6 +58,8 @@ async function pullRequest() {
     return { inputs: present.inputs, changesSince: (was: RunInputs = first.inputs) => changesSince(was, present) };
   };
   install();
+  // As an editable install does, this leads to the files of the branch.
+  vi.stubEnv("PYTHONPATH", directory);
   write("server.mjs", "one");
   const first: { inputs: RunInputs; changesSince(was: RunInputs): readonly string[] } = await take();
   return { write, install, take, first };
