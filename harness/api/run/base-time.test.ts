@@ -13,7 +13,7 @@ function after(phases: Readonly<Record<string, number>>): BaseTime {
 }
 
 test("the base gets at least the time in which the branch has started and recorded, however long its trials take", () => {
-  const time = after({ start: 60_000, recording: 30_000, races: 200_000 });
+  const time = after({ start: 60_000, recording: 5_000, baselines: 25_000, races: 200_000 });
   time.addFailedTrial(10_000);
   expect(time.neededMs(["POST /orders"])).toBeGreaterThan(100_000);
   expect(time.neededMs(["POST /orders"])).toBeLessThan(150_000);

@@ -1,10 +1,10 @@
 /**
  * Estimates the time that `--against` needs after the branch. The merge base builds, starts, and records as the branch
- * did, and then plays each failed trial once.
+ * did, and then plays the baselines of each failed route, and each failed trial once.
  */
 import type { Event } from "../../model/run/event.ts";
 
-/** The base also checks out its files, plays baselines, and stops. Its migration may lack the cache that the branch had. */
+/** The base also checks out its files, and stops. Its migration may lack the cache that the branch had. */
 const MARGIN = 1.2;
 /** Each failed trial needs a control run too. */
 const CONTROL_MS = 1_000;
@@ -14,6 +14,8 @@ export class BaseTime {
   readonly #now: () => number;
   readonly #startedMs = new Map<string, number>();
   readonly #scenarioMs = new Map<string, number>();
+  /** The time of each step among the baselines. The first is of the whole test, and each route has another. */
+  readonly #baselinesMs: number[] = [];
   #phase = "start";
   #phaseFrom: number;
   #setupMs = 0;
@@ -29,11 +31,14 @@ export class BaseTime {
   neededMs(failed: Iterable<string>): number {
     const ofScenarios = [...failed].map((id) => this.#scenarioMs.get(id) ?? 0);
     if (ofScenarios.length === 0) return 0;
-    return MARGIN * ofScenarios.reduce((sum, ms) => sum + ms, this.#setupMs + this.#trialsMs);
+    const ofBaselines = this.#baselinesMs.toSorted((one, other) => other - one).slice(0, ofScenarios.length + 1);
+    return MARGIN * [...ofScenarios, ...ofBaselines].reduce((sum, ms) => sum + ms, this.#setupMs + this.#trialsMs);
   }
 
   beginPhase(title: string): void {
-    if (SETUP_PHASES.includes(this.#phase)) this.#setupMs += this.#now() - this.#phaseFrom;
+    const ms = this.#now() - this.#phaseFrom;
+    if (SETUP_PHASES.includes(this.#phase)) this.#setupMs += ms;
+    if (this.#phase === "baselines") this.#baselinesMs.push(ms);
     [this.#phase, this.#phaseFrom] = [title, this.#now()];
   }
 
