@@ -7,7 +7,6 @@ import { copyFile, mkdir } from "node:fs/promises";
 import { delimiter, join } from "node:path";
 import { orElse } from "../../core/or-else.ts";
 import { fileText } from "../machine/files.ts";
-import type { KeptProcess } from "../process/reaper.ts";
 import type { StartCommand } from "../process/reaper-messages.ts";
 import { copyPythonHook } from "../python/python-hook.ts";
 import { type ProcessFacts, processesOf } from "./process-facts.ts";
@@ -36,7 +35,7 @@ const ROLES: readonly Role[] = ["replica", "worker", "step"];
 const NODE_HOOK = "loaded-files.cjs";
 
 /** The replicas and workers that this process has started, and that still run. */
-const running = new Map<KeptProcess, StartCommand>();
+const running = new Map<number, StartCommand>();
 
 /** Puts the hooks into an empty folder. */
 export async function prepareCodeNotes(folder: string): Promise<void> {
@@ -72,15 +71,15 @@ export function withCodeHooks(command: StartCommand): StartCommand {
 }
 
 /** Makes `noteProcesses` look at a replica or a worker for as long as it runs. */
-export function watchProcess(kept: KeptProcess, command: StartCommand): void {
+export function watchProcess({ pid, exited }: { pid: number; exited: Promise<unknown> }, command: StartCommand): void {
   if (process.env[CODE_NOTES] === undefined || command.sender === undefined) return;
-  running.set(kept, command);
-  void kept.exited.then(() => running.delete(kept));
+  running.set(pid, command);
+  void exited.then(() => running.delete(pid));
 }
 
 /** Call this when a replica is ready, and before the processes end. */
 export function noteProcesses(): void {
-  for (const [{ pid }, command] of running) {
+  for (const [pid, command] of running) {
     const classes = command.env["CLASSPATH"]?.split(delimiter) ?? [];
     for (const facts of processesOf(pid, command.directory))
       append(`${roleOf(command)}.processes`, { ...facts, args: [...facts.args, ...classes] });
