@@ -256,7 +256,8 @@ test("a snapshot that lacks a repair does not let the branch undo it", async () 
 
 test("a guard that loses a race is a question, and its `accept` command lets the next run pass", async () => {
   const { write, directory } = await repository({ "smoke.mjs": smokeOf(DUE) });
-  const run = () => idemproof(["run", "target.yaml", "--quick", "--only", "race", "--against", "main"], { directory });
+  const run = () =>
+    idemproof(["run", "target.yaml", "--quick", "--only", "duplicates-at-once", "--against", "main"], { directory });
   write("server.cjs", SERVER.replace('add("dues"', '(await pool.query("select * from dues")).rowCount || $&'));
   const { code, stdout } = await run();
   expect([code, stdout]).toEqual([3, expect.stringMatching(/^question: the repair of POST \/dues is incomplete/m)]);
