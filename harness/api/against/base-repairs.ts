@@ -1,6 +1,6 @@
 /**
  * Finds the problems that a change has repaired. The comparison cannot see those, because there the base plays only
- * what fails on the branch. So if the change adds a guard, the base also plays cells that the branch has passed.
+ * what fails on the branch. So if the change adds a guard, the base also plays cells in which the branch does not fail.
  * No verdict depends on that play, and a base that gives no result is not reported.
  */
 import { appendFile } from "node:fs/promises";
@@ -46,7 +46,7 @@ export async function withRepairs(judgement: Judgement, { part, since, options }
   return await judgedFile(path, options.progress);
 }
 
-/** The passed cells of the selected routes. Routes that run a changed line come first. */
+/** The cells of the selected routes that have trials, and no failure. Routes that run a changed line come first. */
 export function repairWorkOf(branch: Judged, { isChanged }: Pick<Since, "isChanged">): SavedFailures | undefined {
   const { ending, resume, since } = branch.report;
   if (ending !== "done" || resume !== undefined) return undefined;
@@ -59,8 +59,8 @@ export function repairWorkOf(branch: Judged, { isChanged }: Pick<Since, "isChang
     .sort((one, other) => Number(runsChange(other)) - Number(runsChange(one)))
     .flatMap((group) => {
       const { route, journey } = group.facts;
-      const situations = cellsOf(group).flatMap(({ situation, state }) =>
-        state === "pass" && SITUATIONS.includes(situation) ? situation : [],
+      const situations = cellsOf(group).flatMap(({ situation, state, trials }) =>
+        state !== "fail" && trials.length > 0 && SITUATIONS.includes(situation) ? situation : [],
       );
       return situations.length > 0 ? { route, journey, situations } : [];
     });

@@ -82,6 +82,20 @@ test("failures that pass through one changed line are one failure, which names t
   expect(annotationsOf(compared([], branch, [9]))).toEqual([expect.stringContaining("::error file=app.js,line=9,")]);
 });
 
+test("the failure that blames the changed line leads, because the repair of another may be that of an old bug", () => {
+  const race = raced("POST /a", "tips", 2, [9]);
+  const repeat = {
+    ...raced("POST /b", "fees", 2, [9]),
+    trial: {},
+    end: { identity: { family: "repeat", name: "a repeat" } },
+  } as const;
+  const lines = findingsIn(compared([], [race, repeat])).map(({ routes, code }) => `${routes} ${code?.[0]?.line}`);
+  expect(lines.filter((one) => one.endsWith(" 9"))).toEqual(["POST /b 9"]);
+  expect(findingsIn(compared([], [race, repeat], [9]))).toMatchObject([
+    { headline: expect.stringMatching("^POST /b") },
+  ]);
+});
+
 test("what the branch has lost replaces the guessed repair in each format", () => {
   const report = compared([raced("POST /a", "tips", 1, [2], `${READ} for update`)], [raced("POST /a", "tips", 2)]);
   for (const view of viewsOf(report))

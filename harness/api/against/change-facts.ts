@@ -2,6 +2,8 @@
 import { firstOfEach } from "../../core/grouped.ts";
 import { shortHash } from "../../core/short-hash.ts";
 import { stepDifferences } from "../../journeys/advice/step-differences.ts";
+import { isWrong } from "../../journeys/judge/assessment.ts";
+import { assessmentsOf } from "../../journeys/judge/counted-trials.ts";
 import { type ChangeFacts, placeName } from "../../model/run/change-facts.ts";
 import { sourceOfEffect } from "../../model/run/plain-steps.ts";
 import { type RouteGroup, routeGroupsIn } from "../../model/run/route-group.ts";
@@ -10,7 +12,7 @@ import { isSafeRepeat } from "../../model/target/journeys.ts";
 import type { Since } from "../../model/target/selection.ts";
 import type { KnownFailure } from "../../report/known-file.ts";
 import { routeViolationsIn } from "../../report/known-routes.ts";
-import { isFixedIn, sidesOf, trialFailuresIn } from "../../report/known-trials.ts";
+import { sidesOf, trialFailuresIn } from "../../report/known-trials.ts";
 import { routeHeadline } from "../../report/reported-route.ts";
 import { toldCauses } from "../../report/reporters/failures/told-causes.ts";
 import { singleQuestions } from "../../report/reporters/questions.ts";
@@ -72,18 +74,26 @@ export function fixedFailures(branch: Judged, base: Judged): Facts<"fixed"> {
     const failed = [lead, ...others].flatMap(({ route }) => route ?? []);
     return firstOfEach(failed, ({ name }) => name).flatMap((route) => {
       const ofRoute = own.filter(({ operation }) => operation === route.name);
-      const isFixed = !ofRoute.some(remains) && ofRoute.some((entry) => isFixedIn(branch.report, entry));
+      const isFixed = !ofRoute.some(remains) && ofRoute.some((entry) => hasPassed(branch, entry));
       return isFixed ? { id, route: route.name, headline: routeHeadline(route) } : [];
     });
   });
+}
+
+/** Whether the branch has played a trial of this failure, and each of those plays has ended right. */
+function hasPassed(branch: Judged, { operation, trials = [] }: KnownFailure): boolean {
+  const plays = groupsOf(branch)
+    .flatMap((group) => (group.facts.route === operation ? [...assessmentsOf(group)] : []))
+    .filter(([{ end }]) => trials.includes(end.identity?.name ?? ""));
+  return plays.length > 0 && plays.every(([, assessment]) => !isWrong(assessment));
 }
 
 /** The routes whose repeat is a question on the base, and is safe and passes on the branch. */
 function fixedRepeats(branch: Judged, base: Judged): Facts<"fixed"> {
   return singleQuestions(base.report.weakEvidence).flatMap(({ name: route = "", repeat }) => {
     const row = branch.report.routes?.find((one) => one.route === route);
-    const hasPassed = row?.cells?.some(({ situation, state }) => situation === "retry" && state === "pass");
-    const isFixed = repeat && hasPassed && row?.result !== "fail" && row?.repeat && isSafeRepeat(row.repeat);
+    const isPassed = row?.cells?.some(({ situation, state }) => situation === "retry" && state === "pass");
+    const isFixed = repeat && isPassed && row?.result !== "fail" && row?.repeat && isSafeRepeat(row.repeat);
     return isFixed
       ? { id: shortHash(`repeat ${route}`), route, headline: `${route}: a repeat no longer runs again` }
       : [];

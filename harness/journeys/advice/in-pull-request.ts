@@ -25,14 +25,16 @@ export function asNewFailures(clusters: readonly Cluster[], against: BaseCompari
   const withheld = [...uncompared.map(({ operation }) => operation), ...incomplete.map(({ route }) => route)];
   // The report asks about such a route, or leaves it open, so its failures must not join those of another.
   const scopeOf = ({ members: [{ route }] }: Cluster): string => (withheld.includes(route.name) ? route.name : "");
-  const placed = clusters
-    .map((cluster) => ({ cluster, source: changedSource(cluster.members, changed) }))
-    .sort((one, other) => severityOf(one.cluster.members[0].route) - severityOf(other.cluster.members[0].route));
-  return [
-    ...grouped(placed, (one) =>
-      one.source?.[0] ? `${scopeOf(one.cluster)} ${lineText(one.source[0])}` : one,
-    ).values(),
-  ].map((same) => {
+  const placed = clusters.map((cluster) => {
+    const [{ reported, route }] = cluster.members;
+    const source = changedSource(cluster.members, changed);
+    // The repair of a failure that blames another line may be that of an old bug, so such a failure does not lead.
+    const blamesOther = !reported.route?.source?.some((line) => changed.has(lineText(line)));
+    const place = source?.[0] && `${scopeOf(cluster)} ${lineText(source[0])}`;
+    return { cluster, source, place, blamesOther, severity: severityOf(route) };
+  });
+  placed.sort((one, other) => Number(one.blamesOther) - Number(other.blamesOther) || one.severity - other.severity);
+  return [...grouped(placed, (one) => one.place ?? one).values()].map((same) => {
     const [{ cluster, source }, ...joined] = same;
     const [lead, ...others] = cluster.members;
     const rest = [...others, ...joined.flatMap((one) => one.cluster.members)];

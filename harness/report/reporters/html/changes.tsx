@@ -3,11 +3,11 @@
 import type { VNode } from "preact";
 import type { Report } from "../../report.ts";
 import { capitalized } from "../capitalized.ts";
-import { failureCounts, knownLines, resultOf } from "../failures/known-text.ts";
+import { failureCounts, knownLines, resultOf, withheldText } from "../failures/known-text.ts";
 import { List } from "./lists.tsx";
 
 export function Changes({ report }: { report: Report }): VNode {
-  const doubt = resultOf(report) === "inconclusive" ? ", but a part is undecided" : "";
+  const doubt = resultOf(report) === "inconclusive" && !withheldText(report) ? ", but a part is undecided" : "";
   return (
     <section id="changes" class="first" aria-labelledby="changes-says">
       <h1 id="changes-says">{capitalized(failureCounts(report)) + doubt}</h1>
