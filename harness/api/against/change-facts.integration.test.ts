@@ -56,7 +56,7 @@ test("a lost transaction fails at the changed line, with what the base does as i
     expect(stdout.replaceAll(/\s+/g, " ")).toContain(
       "The base writes tips and payouts in one transaction, and this branch commits twice.",
     );
-    expect(stdout).toMatch(/ code +server.cjs:6,.*^ +> 6 \| if \(rowCount\).*^FAIL .*; 1 new failure;/ms);
+    expect(stdout).toMatch(/ code +server.cjs:6,.*^ +> 6 \| +if \(rowCount\).*^FAIL .*; 1 new failure;/ms);
   }
 });
 

@@ -2,7 +2,6 @@ import { expect, test } from "vitest";
 import { annotationsOf } from "../../cli/output/annotations.ts";
 import { judgementOfRoutes, type RouteSketch, type StatementSketch } from "../../dev/testing/route-sketch.ts";
 import { row } from "../../dev/testing/trial-sketch.ts";
-import type { Defect } from "../../model/run/defect.ts";
 import type { PlainStep } from "../../model/run/plain-steps.ts";
 import { comparedWith } from "../../report/known.ts";
 import type { Report } from "../../report/report.ts";
@@ -45,7 +44,7 @@ function compared(ofBase: readonly RouteSketch[], ofBranch: readonly RouteSketch
     return { judgement, report: reportOf(judgement) };
   };
   const [base, branch] = [judgedOf(ofBase), judgedOf(ofBranch)];
-  const failures: Defect[] = comparedWith(base.report, []).new.filter((old) =>
+  const failures = comparedWith(base.report, []).new.filter((old) =>
     comparedWith(branch.report, []).new.some((one) => one.operation === old.operation && one.wrong === old.wrong),
   );
   const against = {
@@ -82,18 +81,19 @@ test("failures that pass through one changed line are one failure, which names t
   expect(annotationsOf(compared([], branch, [9]))).toEqual([expect.stringContaining("::error file=app.js,line=9,")]);
 });
 
-test("the failure that blames the changed line leads, because the repair of another may be that of an old bug", () => {
-  const race = raced("POST /a", "tips", 2, [9]);
+test("a failure whose repair is that of an old bug does not lead the failures of a changed line", () => {
+  const old = raced("POST /a", "tips", 2, [9]);
+  const once = [row("tips"), row("mails")];
+  const worse = { ...old, changes: { once, actual: [...once, ...structuredClone(once)] } };
   const repeat = {
     ...raced("POST /b", "fees", 2, [9]),
     trial: {},
     end: { identity: { family: "repeat", name: "a repeat" } },
   } as const;
-  const lines = findingsIn(compared([], [race, repeat])).map(({ routes, code }) => `${routes} ${code?.[0]?.line}`);
-  expect(lines.filter((one) => one.endsWith(" 9"))).toEqual(["POST /b 9"]);
-  expect(findingsIn(compared([], [race, repeat], [9]))).toMatchObject([
-    { headline: expect.stringMatching("^POST /b") },
-  ]);
+  const leadsBeside = (base: readonly RouteSketch[]) =>
+    findingsIn(compared(base, [worse, repeat], [9])).map(({ headline }) => headline.split(":")[0]);
+  expect(leadsBeside([])).toEqual(["POST /a"]);
+  expect(leadsBeside([old])).toEqual(["POST /b"]);
 });
 
 test("what the branch has lost replaces the guessed repair in each format", () => {
@@ -150,4 +150,15 @@ test("the search for repairs gives the base the passed cells of the selected rou
   };
   expect(workFor("POST /a", "POST /b")?.cells).toEqual([{ route: "POST /a", situations: ["at-once"] }]);
   expect(workFor("POST /b")).toBeUndefined();
+});
+
+test("a repeat that runs again only on the base is fixed", () => {
+  const route = "POST /a";
+  const twice = [row("tips"), row("tips")];
+  const repeat = { effect: "runs-again", status: 201 } as const;
+  const doubling = { route, onceBy: {}, repeat, changes: { once: [row("tips")], twice, actual: twice } };
+  const fixedBy = (branch: RouteSketch) =>
+    knownLines(compared([doubling], [branch])).filter((one) => one.startsWith("fixed"));
+  expect(fixedBy({ route, table: "tips" })).toEqual(["fixed: POST /a: a repeat no longer runs again"]);
+  expect(fixedBy(doubling)).toEqual([]);
 });

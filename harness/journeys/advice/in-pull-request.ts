@@ -28,12 +28,14 @@ export function asNewFailures(clusters: readonly Cluster[], against: BaseCompari
   const placed = clusters.map((cluster) => {
     const [{ reported, route }] = cluster.members;
     const source = changedSource(cluster.members, changed);
-    // The repair of a failure that blames another line may be that of an old bug, so such a failure does not lead.
-    const blamesOther = !reported.route?.source?.some((line) => changed.has(lineText(line)));
+    // If the base fails this trial too, and the failure blames another line, its repair is that of the old bug.
+    const isOfOldBug =
+      against.failures.some(({ operation, trial }) => operation === route.name && trial === route.identity?.name) &&
+      !reported.route?.source?.some((line) => changed.has(lineText(line)));
     const place = source?.[0] && `${scopeOf(cluster)} ${lineText(source[0])}`;
-    return { cluster, source, place, blamesOther, severity: severityOf(route) };
+    return { cluster, source, place, isOfOldBug, severity: severityOf(route) };
   });
-  placed.sort((one, other) => Number(one.blamesOther) - Number(other.blamesOther) || one.severity - other.severity);
+  placed.sort((one, other) => Number(one.isOfOldBug) - Number(other.isOfOldBug) || one.severity - other.severity);
   return [...grouped(placed, (one) => one.place ?? one).values()].map((same) => {
     const [{ cluster, source }, ...joined] = same;
     const [lead, ...others] = cluster.members;
