@@ -85,13 +85,9 @@ test("a failure whose repair is that of an old bug does not lead the failures of
   const old = raced("POST /a", "tips", 2, [9]);
   const once = [row("tips"), row("mails")];
   const worse = { ...old, changes: { once, actual: [...once, ...structuredClone(once)] } };
-  const repeat = {
-    ...raced("POST /b", "fees", 2, [9]),
-    trial: {},
-    end: { identity: { family: "repeat", name: "a repeat" } },
-  } as const;
+  const other = raced("POST /b", "fees", 2, [8, 9]);
   const leadsBeside = (base: readonly RouteSketch[]) =>
-    findingsIn(compared(base, [worse, repeat], [9])).map(({ headline }) => headline.split(":")[0]);
+    findingsIn(compared(base, [worse, other], [9])).map(({ headline }) => headline.split(":")[0]);
   expect(leadsBeside([])).toEqual(["POST /a"]);
   expect(leadsBeside([old])).toEqual(["POST /b"]);
 });
@@ -154,9 +150,10 @@ test("the search for repairs gives the base the passed cells of the selected rou
 
 test("a repeat that runs again only on the base is fixed", () => {
   const route = "POST /a";
-  const twice = [row("tips"), row("tips")];
+  const tip = () => row("tips", { amount: "2500" });
+  const twice = [tip(), tip()];
   const repeat = { effect: "runs-again", status: 201 } as const;
-  const doubling = { route, onceBy: {}, repeat, changes: { once: [row("tips")], twice, actual: twice } };
+  const doubling = { route, onceBy: {}, repeat, changes: { once: [tip()], twice, actual: twice } };
   const fixedBy = (branch: RouteSketch) =>
     knownLines(compared([doubling], [branch])).filter((one) => one.startsWith("fixed"));
   expect(fixedBy({ route, table: "tips" })).toEqual(["fixed: POST /a: a repeat no longer runs again"]);

@@ -43,7 +43,7 @@ function ofRoute(cause: ToldCause | undefined, { operation = "" }: Defect) {
 }
 
 export function oldProblemText({ headline, code }: OldProblem): string {
-  if (code === undefined) return headline;
+  if (code === undefined || headline.includes(lineText(code))) return headline;
   return /[.?]$/.test(headline) ? `${headline} (${lineText(code)})` : `${headline} at ${lineText(code)}`;
 }
 
