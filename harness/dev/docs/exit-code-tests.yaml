@@ -77,6 +77,9 @@
 "A question about a journey is unanswered":
   - "a new route that calls a provider again is a question, which an update does not answer"
   - "a repeated call is a question while its mock has neither `key` nor `ignoresKeys`"
+"`--against` finds an incomplete repair, or cannot compare a finding":
+  - "a guard that loses a race is a question, and its `accept` command lets the next run pass"
+  - "a finding is inconclusive if the base does not start, and the output says why"
 "During a trial, the service makes a call that its mock does not describe":
   - "a call that only a trial makes, and that no mock describes, is inconclusive"
 "The sandbox blocks a call or a write of the running service":

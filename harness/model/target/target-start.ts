@@ -54,7 +54,7 @@ export const start = z.strictObject({
   cache: z
     .boolean()
     .optional()
-    .describe("`false`: Idemproof does not cache migrated databases, so each run migrates again"),
+    .describe("`false`: Idemproof keeps no migrated database, and no result of a merge base"),
   prepare: command
     .optional()
     .describe("A command that runs in each environment, after `migrate` and before the replicas"),
