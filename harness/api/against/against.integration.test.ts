@@ -196,6 +196,20 @@ test("a base that lacks a route of the new test runs its own", async () => {
   expect(await run()).toMatchObject({ code: 1, stdout: expect.stringMatching(lines) });
 });
 
+test.each([
+  ["a variable of the target file", "target.yaml", targetOf("command: KEYED=no exec node server.cjs")],
+  ["a file that the test imports too", "spec/api.cjs", 'exports.keyed = "no";'],
+])("the base does not get the change of %s", async (_, file, text) => {
+  const keyed = '(process.env.KEYED ?? require("./spec/api.cjs").keyed) === "no" ? crypto.randomUUID() : key';
+  const { write, run } = await repository({
+    "server.cjs": SERVER.replace('add("fees", key)', `add("fees", ${keyed})`),
+    "spec/api.cjs": 'exports.keyed = "yes";',
+    "smoke.mjs": `import "./spec/api.cjs";\n${smokeOf(FEE)}`,
+  });
+  write(file, text);
+  expect(await run()).toMatchObject({ code: 1, stdout: expect.stringMatching(/^✗ POST \/fees/m) });
+});
+
 test("the pull request that adds the gate passes with the old defects", async () => {
   const { write, git, run } = await repository();
   git("rm", "--cached", "target.yaml", "smoke.mjs");

@@ -29,12 +29,17 @@ export function branchFilesOf(target: Target, changes: GitChanges): BranchFiles 
     },
     code,
   );
-  const tests = new ImportGraph(code).withImports(testFiles, (file) => isNew(file) || looksLikeTest(file));
+  const graph = new ImportGraph(code);
+  const tests = graph.withImports(testFiles, (file) => isNew(file) || looksLikeTest(file));
+  // The base must not run the branch's version of a file that its service imports, whatever that file's name is.
+  const oldTests = changes.changed.filter((file) => tests.has(file) && !isNew(file));
+  const ofService = oldTests.length > 0 ? code.files.filter((file) => !tests.has(file) && !looksLikeTest(file)) : [];
+  const shared = graph.withImports(ofService);
   const [ofStart, ofRest] = [JSON.stringify(start), JSON.stringify([settings, start?.seed, start?.prepare])];
   const isNamed = (file: string): boolean =>
     (file.endsWith(".sh") ? ofStart + ofRest : ofRest).split(/[^\w.-]+/).includes(posix.basename(file));
   return {
-    tests: changes.changed.filter((file) => tests.has(file)),
+    tests: changes.changed.filter((file) => tests.has(file) && (isNew(file) || !shared.has(file))),
     others: changes.changed.filter((file) => isNamed(file) && isNew(file)),
   };
 }

@@ -19,6 +19,7 @@ export function changedRepeatQuestion(facts: RouteFacts): Question | undefined {
 /** What the repeat did, what it does now, and the possible harm. */
 function changeInWords(facts: RouteFacts): string {
   const { effect, status, firstStatus } = repeatOf(facts) ?? {};
+  if (facts.savedRepeat === "server-error") return "got a server error, and now takes effect again";
   if (facts.savedRepeat === "refused")
     return `was refused, and now succeeds with ${status}. A link, a code, or a token for one use may now work again, and a client may take a duplicate for new work`;
   if (effect === "same-response")

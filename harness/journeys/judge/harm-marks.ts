@@ -12,22 +12,35 @@ export interface Mark {
   readonly name: string;
   /** The number of wrong rows or calls. A wrong amount counts in multiples of what one request moves. */
   readonly size: number;
+  /** The wrong amount itself, and its exact share of what one request moves. Absent if no amount is wrong. */
+  readonly amount?: { readonly total: number; readonly share: number };
 }
 
 /** Removes the error of binary fractions before a size is rounded up. */
 const ROUNDING = 1e-6;
+/** A share may grow by this factor, because a test may draw other amounts in each run. */
+const SHARE_SLACK = 1.25;
 
 export function marksOf(group: RouteGroup, differences: readonly StateDifference[]): readonly Mark[] {
   const all = differences.map((one) => markOf(group, one));
-  return [...grouped(all, ({ name }) => name).values()].map((same) => ({
-    ...same[0],
-    size: same.reduce((sum, { size }) => sum + size, 0),
-  }));
+  return [...grouped(all, ({ name }) => name).values()].map((same) => {
+    const sumOf = (part: (mark: Mark) => number | undefined) => same.reduce((sum, one) => sum + (part(one) ?? 0), 0);
+    const amount = { total: sumOf((one) => one.amount?.total), share: sumOf((one) => one.amount?.share) };
+    return { ...same[0], size: sumOf(({ size }) => size), ...(amount.total > 0 && { amount }) };
+  });
 }
 
 /** Whether `others` has each of `marks`, at most `times` smaller. */
 export function isWithin(marks: readonly Mark[], others: readonly Mark[], times = 1): boolean {
-  return marks.every(({ name, size }) => others.some((other) => other.name === name && other.size * times >= size));
+  const covers = (other: Mark, mark: Mark): boolean =>
+    other.name === mark.name && other.size * times >= mark.size && coversAmount(other, mark, times);
+  return marks.every((mark) => others.some((other) => covers(other, mark)));
+}
+
+/** A fixed fee keeps its total with other test data, and a doubled payment keeps its share. */
+function coversAmount({ amount: before }: Mark, { amount: now }: Mark, times: number): boolean {
+  if (before === undefined || now === undefined) return true;
+  return now.total <= before.total * times + ROUNDING || now.share <= before.share * times * SHARE_SLACK;
 }
 
 function markOf(group: RouteGroup, difference: StateDifference): Mark {
@@ -36,9 +49,11 @@ function markOf(group: RouteGroup, difference: StateDifference): Mark {
   const column = difference.column ?? shownAmountIn(group, difference) ?? "";
   const amount = side === "other" ? distance(difference.actual, difference.expected) : stepOf(change, column);
   const steps = writesOnce(group).map((one) => (one.place === place ? Math.abs(stepOf(one, column)) : 0));
-  const size = Math.max(1, Math.ceil(Math.abs(amount) / (Math.max(0, ...steps) || 1) - ROUNDING));
+  const [total, step] = [Math.abs(amount), Math.max(0, ...steps) || 1];
+  const size = Math.max(1, Math.ceil(total / step - ROUNDING));
   const what = side === "other" ? column.split("/", 1) : `${side} ${kind}`;
-  return { place, name: `${place}: ${what}${amount < 0 ? " down" : ""}`, size };
+  const name = `${place}: ${what}${amount < 0 ? " down" : ""}`;
+  return { place, name, size, ...(total > 0 && { amount: { total, share: total / step } }) };
 }
 
 function stepOf({ cells, was }: StateChange, column: string): number {

@@ -61,7 +61,7 @@ export function distinctOutcomesOf(group: RouteGroup): readonly Outcome[] {
   const follows = (now: Outcome, one: Outcome): boolean =>
     isSameTrial(now.id, one.id)
       ? isWithin(now.marks, one.allMarks)
-      : !now.trial.end.isUnconfirmed && isSameHarm(now, one);
+      : !now.trial.end.isUnconfirmed && isSameHarm(now, one) && !needsLess(now, one);
   return outcomesOf(group).filter((now) => now.trial.end.isSecondPlay || !failed.some((one) => follows(now, one)));
 }
 
@@ -75,7 +75,7 @@ export function isOld(now: Outcome, ofBase: readonly RouteGroup[], place?: strin
   const base = ofBase.find(({ name }) => name === now.group.name);
   return (base ? outcomesOf(base) : []).some((before) => {
     const isSame = isSameTrial(before.id, now.id);
-    if (!isSame && !standsIn(before, now)) return false;
+    if ((!isSame && !standsIn(before, now)) || needsLess(now, before)) return false;
     // Chance decides how many requests of a burst take effect, and which of their updates get lost.
     if (now.trial.kind === "at-once") return isWithin(own.marks, before.allMarks, now.trial.sent.length - 1 || 1);
     // A single play may have ended before all its harm was done.
@@ -89,6 +89,11 @@ export function isSameHarm(now: Harm, before: Harm): boolean {
   const written = writesOnce(now.group).map(({ place }) => place);
   const expected = before.marks.filter(({ place }) => written.includes(place));
   return isWithin(now.marks, before.allMarks) && isWithin(expected, now.allMarks, Infinity);
+}
+
+/** Whether a fault now does its harm to a client that sent one request, while the other harm needed a retry. */
+function needsLess({ trial }: Outcome, other: Outcome): boolean {
+  return trial.fault !== undefined && trial.end.responses.length === 1 && other.trial.end.responses.length > 1;
 }
 
 /** Whether `now` is a fault at a statement that the base lacks, and `before` is one of the base's that can replace it. */

@@ -8,7 +8,7 @@ const ASKED: Readonly<Record<SavedRepeat, readonly SavedRepeat[]>> = {
   "same-response": ["changes-nothing", "refused", "server-error"],
   refused: [SAME_STATUS, "same-response", "changes-nothing"],
   "changes-nothing": [],
-  "server-error": [],
+  "server-error": ["runs-again"],
   "runs-again": [],
 };
 

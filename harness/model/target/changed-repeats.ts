@@ -1,4 +1,4 @@
-/** Finds the repeats that still have no second effect, but whose response differs from the one in the snapshot. */
+/** Finds the repeats that differ from the snapshot in a way that raises a question. */
 
 import { effectOfSaved, SAME_STATUS, type SavedRepeat } from "./journeys.ts";
 
@@ -28,9 +28,13 @@ export function changedRepeats(
   return now.map((_, at) => (open.has(at) ? lost.shift() : undefined));
 }
 
-/** Whether to ask the user about this change. A repeat that now runs again is a failure, and not a question. */
+/**
+ * Whether to ask the user about this change. A safe repeat that now runs again is a failure. A server error may have been
+ * an accident, so a repeat that now runs again in its place is a question.
+ */
 function raisesQuestion(was: SavedRepeat, now: SavedRepeat): boolean {
-  if (now === was || now === "runs-again") return false;
+  if (now === "runs-again") return was === "server-error";
+  if (now === was) return false;
   if (was === "refused") return now !== "server-error";
   return effectOfSaved(was) === "same-response" && now !== SAME_STATUS;
 }

@@ -31,7 +31,7 @@ export function compareWithSnapshot(routes: Iterable<JourneyRoute>, file: Journe
     const now = same.map(({ run }) => repeatToSave(run.facts));
     // Only a request with a key can count as replayed. If the test has dropped the key, do not blame the service.
     const changed = changedRepeats(was, now).map((before, at) =>
-      before === "refused" || same[at]?.request.key !== undefined ? before : undefined,
+      before === "refused" || before === "server-error" || same[at]?.request.key !== undefined ? before : undefined,
     );
     for (const [index, { run }] of same.entries()) {
       const [{ facts }, before, effect, savedRepeat] = [run, was[index], now[index], changed[index]];
