@@ -32,8 +32,8 @@ test.each<InitOptions>([
 });
 
 test.each([
-  "API_TOKEN=madeup-one printenv API_TOKEN",
-  "DB_PASSWORD='madeup one$' printenv DB_PASSWORD",
+  "API_TOKEN=madeup-one sh -c 'echo $API_TOKEN'",
+  "DB_PASSWORD='madeup one$' sh -c 'echo $DB_PASSWORD'",
   'echo --api-key madeup-one --client-secret="madeup-two"',
   "sh -c 'echo \"postgres://shop:madeup-one@db/shop\"'",
   "echo curl -H 'authorization: Bearer madeup-one' -u shop:madeup-two",
