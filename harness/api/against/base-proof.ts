@@ -83,8 +83,11 @@ export class BaseProof {
     throw new Unproved(`${program ?? "its service"} ran no code of the base, so it may be the branch's. ${BUILD_IT}`);
   }
 
-  #originsOf({ loaded, hooked, processes, images }: RanCode): readonly Origin[] {
+  #originsOf({ role, loaded, hooked, processes, images }: RanCode): readonly Origin[] {
+    const borrowed =
+      role === "step" ? [] : loaded.flatMap((one) => this.#versions.borrowedFileAt(this.#lasting(one)) ?? []);
     return [
+      ...borrowed.map((file) => new Unproved(`its service loaded the branch's ${file}, which it got with the test`)),
       ...loaded.map((path) => this.#ofScript(path)),
       ...processes.flatMap((one) => this.#ofProcess(one, hooked.includes(one.pid))),
       ...images.map(({ context }): Origin => (context && this.#isInBase(context) ? "base" : "other")),

@@ -72,6 +72,10 @@ export class BaseRuns implements AsyncDisposable {
     return [...new Set([...this.#service.notes, ...this.#keptNotes])];
   }
 
+  get hasChangedTest(): boolean {
+    return this.#service.hasChangedTest;
+  }
+
   /** Returns the reason if the base has no result. The result may have more trials than `scenarios` ask for. */
   play(scenarios: readonly Scenario[], branch: Judged): Promise<Judged | string> {
     return this.#play(scenarios, branch).catch((error: unknown) => {

@@ -30,6 +30,14 @@ export class CodeVersions {
     return file === undefined || this.isOfBase(path) ? undefined : file;
   }
 
+  /** The changed file that the base's own folder has from the branch at `path`, as it has the branch's test. */
+  borrowedFileAt(path: string): string | undefined {
+    const { changed, root, oldTextOf, textOf } = this.changes;
+    const file = relative(this.baseRoot, path);
+    const isBorrowed = changed.includes(file) && areEqual(path, join(root, file)) && oldTextOf(file) !== textOf(file);
+    return isBorrowed ? file : undefined;
+  }
+
   /** Whether `path` has the name and the content of a file of the base. */
   isOfBase(path: string): boolean {
     const name = basename(path);

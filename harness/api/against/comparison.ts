@@ -1,6 +1,6 @@
 /** Sorts the findings of the branch: old, not compared, or the rest of an incomplete repair. All others are new. */
 import type { BaseComparison } from "../../model/run/base-comparison.ts";
-import { isAmong } from "../../report/known-defects.ts";
+import { type Defect, isAmong } from "../../report/known-defects.ts";
 import { groupsOf, type Judged } from "./base-work.ts";
 import { incompleteRepairs, smallerRepeats } from "./incomplete-repairs.ts";
 import { nearMisses } from "./near-misses.ts";
@@ -20,10 +20,14 @@ export function wholeResult(base: Judged | string): Judged | string {
 }
 
 /** `base` comes from `wholeResult`. */
-export function comparisonOf(branch: Judged, base: Judged | string): Comparison {
+export function comparisonOf(branch: Judged, base: Judged | string, hasChangedTest = false): Comparison {
   const found = branch.report.known?.new ?? [];
   if (typeof base === "string") return { ...NOTHING_OLD, gaps: [base], notes: [], uncompared: found };
-  const old = oldFindings(branch, base);
+  const shown = oldFindings(branch, base);
+  // The snapshot says that such a route was safe under the base's own test, so the changed test may be its cause there.
+  const wasSafe = ({ operation }: Defect): boolean =>
+    hasChangedTest && operation !== undefined && groupsOf(base, operation).some(({ facts }) => facts.wasSafe);
+  const old = { ...shown, failures: shown.failures.filter((one) => !wasSafe(one)) };
   const fresh = found.filter((one) => !isAmong(old.failures, one));
   // The base has such a route, but its request has stopped working there, so its trials say nothing.
   const untested = groupsOf(base).filter(

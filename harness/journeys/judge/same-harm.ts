@@ -9,7 +9,7 @@ import { isSameDisturbance, isSameTrial, type TrialId, trialIdOf } from "../../m
 import { placeOfWrong } from "../../model/run/wrong-place.ts";
 import { isWrong } from "./assessment.ts";
 import { assessmentsOf } from "./counted-trials.ts";
-import { isWithin, type Mark, marksOf } from "./harm-marks.ts";
+import { isWithin, keepsAmounts, type Mark, marksOf } from "./harm-marks.ts";
 import { writesOfRepeat, writesOnce } from "./right-ends.ts";
 import { effectsOfRepeat } from "./unanswered-repeat.ts";
 import { wrongPlacesOf } from "./wrong-places.ts";
@@ -88,7 +88,8 @@ export function isOld(now: Outcome, ofBase: readonly RouteGroup[], place?: strin
 export function isSameHarm(now: Harm, before: Harm): boolean {
   const written = writesOnce(now.group).map(({ place }) => place);
   const expected = before.marks.filter(({ place }) => written.includes(place));
-  return isWithin(now.marks, before.allMarks) && isWithin(expected, now.allMarks, Infinity);
+  const hasAll = expected.every(({ name }) => now.allMarks.some((one) => one.name === name));
+  return isWithin(now.marks, before.allMarks) && hasAll && keepsAmounts(now.allMarks, expected);
 }
 
 /** Whether a fault now does its harm to a client that sent one request, while the other harm needed a retry. */
