@@ -3,7 +3,7 @@
 import { messageOf } from "../../core/fail.ts";
 import type { RestorableStore } from "../../model/run/store-state.ts";
 
-/** How SQLite, PostgreSQL, and MySQL say that a statement has waited for a lock in vain. */
+/** How SQLite, PostgreSQL, and MySQL say that a statement has timed out on a lock. */
 const LOCK_TIMEOUT = /database is locked|due to lock timeout|Lock wait timeout exceeded/;
 
 export const END_IT = "Roll it back on each path that does not commit";
