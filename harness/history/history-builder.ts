@@ -19,7 +19,6 @@ import type { JourneySelection } from "../model/target/selection.ts";
 import { AttemptTemplates } from "./attempt-templates.ts";
 import { AttemptStore } from "./attempts/attempt-store.ts";
 import { type LastReading, type Truths, truthsIn } from "./ground-truth.ts";
-import type { Line } from "./lines.ts";
 import { ScenarioDraft } from "./scenario-draft.ts";
 
 /** Builds the history from events in memory. `damage` describes input that could not be read. */
@@ -56,14 +55,6 @@ export class HistoryBuilder {
   /** How many events of each unknown type there are. */
   readonly #unknown = new Map<string, number>();
   #experiments: { readonly trials: HistoryBuilder; readonly results: Minimised[] } | null = null;
-
-  /** Tries to add a line's event without parsing it. If this returns false, parse the line and call `add`. */
-  addLine(line: Line): boolean {
-    const at = this.#attempts.addLine(line);
-    if (at === null) return false;
-    this.#lastAt = Math.max(this.#lastAt, at);
-    return true;
-  }
 
   add(event: Event): void {
     if (event.type === "spent") {

@@ -1,7 +1,6 @@
 /**
- * Reads the lines of a file as bytes. Most lines of a long history need no decoding to strings, which makes reading
- * several times faster. Only LF ends a line, because JSON may contain other characters that some readers treat as line
- * breaks.
+ * Reads the lines of a file as ranges of bytes, so that a reader knows each line's offset, and can skip a line without
+ * decoding it. Only LF ends a line, because JSON may contain other characters that some readers treat as line breaks.
  */
 import { isAscii } from "node:buffer";
 import { closeSync, openSync, readSync } from "node:fs";

@@ -46,7 +46,6 @@ export async function readAnyHistory(path: string, onShare?: OnShare): Promise<R
     lines += 1;
     bytes += line.until - line.from + 1;
     if (lines % LINES_PER_NEWS === 0 && bytes <= size) onShare?.(bytes / size);
-    if (builder.addLine(line)) continue;
     const event = guard.eventIn(textOf(line), lines);
     if (event === null) continue;
     if ("type" in event && event.type === "client-run" && event.run instanceof Object) {

@@ -3,7 +3,7 @@
 /** Numbers below this limit fit into a `Uint32Array` column. */
 export const NUMBER_LIMIT = 0xffffffff;
 
-export interface NumberedId {
+interface NumberedId {
   readonly scenario: string;
   readonly number: number;
 }

@@ -1,14 +1,11 @@
 /**
- * Stores the attempts of a run so compactly that a million need less than 256 MiB of heap. The storage format and the
- * fast path that avoids `JSON.parse` are private to this folder (harness/DESIGN.md).
+ * Stores the attempts of a run so compactly that a million need less than 256 MiB of heap. The storage format is
+ * private to this folder.
  */
+import { remembered } from "../../core/remembered.ts";
 import type { Attempt, Micros, Outcome } from "../../model/target/operation.ts";
-import type { Line } from "../lines.ts";
-import { AttemptLines } from "./attempt-lines.ts";
 import { AttemptTable } from "./attempt-table.ts";
 import type { GroupedAttempts } from "./grouping.ts";
-import { OpenAttempts } from "./open-attempts.ts";
-import { ResponseBytes } from "./response-bytes.ts";
 
 /** The attempts of one scenario. */
 export interface ScenarioAttempts {
@@ -21,9 +18,8 @@ export interface ScenarioAttempts {
 
 export class AttemptStore {
   readonly #tables = new Map<string, AttemptTable>();
-  readonly #open = new OpenAttempts();
-  readonly #lines = new AttemptLines(this.#open);
-  readonly #response = new ResponseBytes();
+  /** The attempts that were invoked and have no outcome yet, by id. */
+  readonly #open = new Map<string, { readonly attempts: AttemptTable; readonly row: number }>();
   #headers: readonly string[] | null = null;
 
   /** Sets the response headers to store from now on. Pass those that an invariant may read. */
@@ -37,7 +33,11 @@ export class AttemptStore {
 
   invoked(attempt: Attempt, at: Micros): void {
     const attempts = this.#table(attempt.scenario);
-    this.#open.add(attempt.id, { attempts, row: attempts.invoked(attempt, at) });
+    const row = attempts.invoked(attempt, at);
+    // Drop an open attempt with the same id, because no outcome could be matched to it any more.
+    const before = this.#open.get(attempt.id);
+    before?.attempts.drop(before.row);
+    this.#open.set(attempt.id, { attempts, row });
   }
 
   /** Returns false if no attempt with this id is open. */
@@ -49,20 +49,7 @@ export class AttemptStore {
     return true;
   }
 
-  /**
-   * Tries to add a line's attempt or outcome without parsing the line. Returns the time of the event, or null if the
-   * caller must parse the line as JSON.
-   */
-  addLine(line: Line): Micros | null {
-    return this.#headers === null ? null : this.#lines.add(line, this.#headers);
-  }
-
   #table(scenario: string): AttemptTable {
-    const known = this.#tables.get(scenario);
-    if (known !== undefined) return known;
-    const table = new AttemptTable(this.#response);
-    this.#tables.set(scenario, table);
-    this.#lines.expect(scenario, table);
-    return table;
+    return remembered(this.#tables, scenario, () => new AttemptTable());
   }
 }

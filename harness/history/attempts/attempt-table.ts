@@ -4,14 +4,12 @@
  */
 import type { Recorded } from "../../model/run/history.ts";
 import type { Attempt, Micros, Outcome } from "../../model/target/operation.ts";
-import { NUMBER_LIMIT, type NumberedId, numberedId } from "./attempt-id.ts";
+import { NUMBER_LIMIT, numberedId } from "./attempt-id.ts";
 import type { AttemptKind } from "./attempt-kind.ts";
 import { AttemptKinds } from "./attempt-kinds.ts";
 import { AttemptRow, type Times } from "./attempt-row.ts";
 import { type GroupedAttempts, grouped } from "./grouping.ts";
-import type { LineCursor } from "./line-cursor.ts";
 import { Outcomes } from "./outcomes.ts";
-import { ResponseBytes } from "./response-bytes.ts";
 
 const ROWS_AT_FIRST = 8;
 /** The `#turn` value of an attempt that never completed. */
@@ -39,12 +37,7 @@ export class AttemptTable {
   #number = new Uint32Array(ROWS_AT_FIRST);
   readonly #otherIds = new Map<number, string>();
   readonly #kinds = new AttemptKinds();
-  readonly #outcomes: Outcomes;
-
-  /** `response`: a buffer for one response. All tables of a run may share it. */
-  constructor(response = new ResponseBytes()) {
-    this.#outcomes = new Outcomes(response);
-  }
+  readonly #outcomes = new Outcomes();
 
   get size(): number {
     return this.#rows - this.#dropped;
@@ -60,25 +53,12 @@ export class AttemptTable {
     return row;
   }
 
-  /**
-   * Like `invoked`, but reads the attempt from a line. The cursor must be after the attempt's id. `operationAt` is the
-   * expected offset of the operation's name. Returns -1 if the line must be parsed as JSON.
-   */
-  invokedOnLine(cursor: LineCursor, { scenario, number }: NumberedId, operationAt: number, at: Micros): number {
-    const found = this.#kinds.indexOnLine(cursor, scenario, operationAt);
-    return found === null ? -1 : this.#add(found.index, number, found.replica, at);
-  }
-
   /** `headers` names the response headers to keep. Null keeps all. */
   completed(row: number, outcome: Outcome, at: Micros, headers: readonly string[] | null): void {
-    this.#complete(row, this.#outcomes.indexOf(this.#kind[row] ?? 0, outcome, headers), at);
-  }
-
-  /** Like `completed`, but reads the outcome at the cursor. Returns false if the line must be parsed as JSON. */
-  completedOnLine(row: number, cursor: LineCursor, at: Micros, headers: readonly string[]): boolean {
-    const outcome = this.#outcomes.indexOnLine(this.#kind[row] ?? 0, cursor, headers);
-    if (outcome >= 0) this.#complete(row, outcome, at);
-    return outcome >= 0;
+    this.#outcome[row] = this.#outcomes.indexOf(outcome, headers);
+    this.#times.completedAt[row] = at;
+    this.#turn[row] = this.#completed;
+    this.#completed += 1;
   }
 
   /** Removes an attempt that never completed. */
@@ -115,13 +95,6 @@ export class AttemptTable {
     this.#turn[row] = NEVER;
     this.#rows += 1;
     return row;
-  }
-
-  #complete(row: number, outcome: number, at: Micros): void {
-    this.#outcome[row] = outcome;
-    this.#times.completedAt[row] = at;
-    this.#turn[row] = this.#completed;
-    this.#completed += 1;
   }
 
   #recorded(row: number, kinds: readonly AttemptKind[], outcomes: readonly Outcome[]): Recorded {
