@@ -1,7 +1,7 @@
 /** Rejects a file that is not the history of exactly one run, as early as possible. */
 import { Failure } from "../core/fail.ts";
+import { HISTORY_FORMAT } from "../model/run/event.ts";
 
-const FORMAT = 1;
 /** A history starts with its run event. A file without that event within these limits is rejected. */
 const OPENING_MAX = { lines: 100, bytes: 4 * 1024 ** 2 };
 /** The maximum length of a line. The longest valid lines are snapshots of the stored effects, with up to 64 MiB. */
@@ -89,10 +89,10 @@ export class HistoryGuard {
     if (this.#hasRun || this.#hasEnd || this.#hasCutEvent) throw this.#secondRun(number);
     this.#hasRun = true;
     // Reject other format versions, because their fields may have different meanings.
-    if ((event.format ?? FORMAT) === FORMAT) return;
+    if ((event.format ?? HISTORY_FORMAT) === HISTORY_FORMAT) return;
     throw new Failure(
       "usage",
-      `${this.#path}: found a history of format ${JSON.stringify(event.format)}, expected format ${FORMAT}: check it with the version of idemproof that wrote it`,
+      `${this.#path}: found a history of format ${JSON.stringify(event.format)}, expected format ${HISTORY_FORMAT}: check it with the version of idemproof that wrote it`,
     );
   }
 

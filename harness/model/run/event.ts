@@ -263,8 +263,11 @@ export type Ending = "done" | "interrupted" | "target-lost" | "failed";
  */
 export type StageName = "calm" | `faulty-${number}`;
 
+/** The format of the events below. */
+export const HISTORY_FORMAT = 1;
+
 export type Event =
-  | { readonly type: "run"; readonly format: 1; readonly at: Micros; readonly run: RunFacts }
+  | { readonly type: "run"; readonly format: typeof HISTORY_FORMAT; readonly at: Micros; readonly run: RunFacts }
   | {
       readonly type: "scenario";
       readonly at: Micros;
