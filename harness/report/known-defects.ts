@@ -62,7 +62,7 @@ export function defectsOnRoute({ invariant, scenario, route, harm }: RouteViolat
     invariant,
     scenario,
     operation: route?.name,
-    ...(route?.formerName !== undefined && { formerName: route.formerName }),
+    ...(route?.alias !== undefined && { formerName: route.alias }),
     partner: route?.identity?.partner,
     place,
     harm,

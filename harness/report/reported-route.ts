@@ -146,7 +146,7 @@ export const stepAtFault = z.strictObject({
 
 export const failedRoute = z.strictObject({
   name: z.string().describe("As in `routes`"),
-  formerName: z.string().optional().describe("What an earlier release called the route, if that differs"),
+  alias: z.string().optional().describe("A second name by which known failures may list the route"),
   partners: z.array(z.string()).describe("The other routes of its trial"),
   disturbance: z.enum(["repeat", "race", "order", "fault", "other-request"]).describe("The kind of its trial"),
   identity: reportedTrial.optional().describe("What known failures are compared by. Left out for older histories"),

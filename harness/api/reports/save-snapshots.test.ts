@@ -20,8 +20,8 @@ test.each([
 ])("an update renames the routes of a former line, unless one has become unsafe: %j", async (facts, text) => {
   const directory = await temporaryFiles({ "target.yaml": TARGET, "smoke.routes.yaml": OLD });
   const groups = [
-    group({}, { route: "POST /api/payments", formerRoute: "POST /api/:id" }),
-    group({}, { route: "POST /api/patients", formerRoute: "POST /api/:id", ...facts }),
+    group({}, { route: "POST /api/payments", alias: "POST /api/:id" }),
+    group({}, { route: "POST /api/patients", alias: "POST /api/:id", ...facts }),
   ];
   await saveSnapshots(await readTarget(join(directory, "target.yaml")), groups, "only");
   expect(await readFile(join(directory, "smoke.routes.yaml"), "utf8")).toBe(text);

@@ -20,6 +20,7 @@ import { withStates } from "../../target-file/saved-states.ts";
 import { withUnreached } from "../../target-file/saved-unreached.ts";
 import { withUnreplayed } from "../../target-file/unreplayed-routes.ts";
 import { NEEDS_ANSWER, type SeenRoute, updatedSnapshot } from "../../target-file/updated-snapshot.ts";
+import { lineToWrite } from "../../target-file/upgrade/snapshot-lines.ts";
 import { shownPath } from "./shown-path.ts";
 
 export function routeGroupsOf({ history }: Judgement): readonly RouteGroup[] {
@@ -43,7 +44,9 @@ export async function saveSnapshots(
   for (const [name, journey] of Object.entries<JourneyFile>(file.journeys ?? {})) {
     const path = resolve(directory, snapshotNameOf(name, journey));
     const own = groups.filter(({ facts }) => facts.journey === name);
-    const seen = [...grouped(own, (one) => lineOf(one, own, journey))].map(([line, ways]) => seenRouteOf(line, ways));
+    const seen = [...grouped(own, (one) => lineToWrite(one, own, journey))].map(([line, ways]) =>
+      seenRouteOf(line, ways),
+    );
     const isFirst = Object.keys(journey.saved ?? {}).length === 0;
     // The list of log tables is written only once, so it needs the baselines of all routes.
     if (isFirst && own.some(({ facts }) => facts.isUnfinished && !facts.repeat)) {
@@ -112,21 +115,6 @@ function unreplayedLine(routes: string, isAccepted = false): string {
 
 export function logsIn(groups: readonly RouteGroup[]): readonly string[] {
   return [...new Set(groups.flatMap(rolesIn).flatMap(({ kind, name }) => (kind === "log" ? name : [])))].sort();
-}
-
-/**
- * The route's name in the snapshot. It gets its current name, unless the line with its former name has an answer or
- * shows a regression.
- */
-function lineOf({ facts }: RouteGroup, all: readonly RouteGroup[], journey: JourneyFile): string {
-  const { route, formerRoute = route } = facts;
-  const lines = Object.keys({ ...journey.saved, ...journey.routes }).map(plainRoute);
-  // Several routes may share one former name, and so one snapshot line. If one of them keeps that name, all do.
-  const stays = all.some(
-    ({ facts: one }) => one.formerRoute === formerRoute && (one.answer || one.wasSafe || one.savedRepeat),
-  );
-  const isFormer = stays && !lines.includes(plainRoute(route)) && lines.includes(plainRoute(formerRoute));
-  return plainRoute(isFormer ? formerRoute : route);
 }
 
 export function seenRouteOf(line: string, ways: readonly [RouteGroup, ...RouteGroup[]]): SeenRoute {

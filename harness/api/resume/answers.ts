@@ -80,7 +80,7 @@ function reachOf({ path, was, now }: SettingChange): Reach | undefined {
   if (setting === "states" || setting === "notReplayed") return () => false;
   if (ANSWERS.ofKeys.includes(setting)) return ({ group }) => group.name in group.facts.onceBy;
   if (!ANSWERS.ofRoute.includes(setting)) return undefined;
-  return ({ group: { facts } }) => [facts.route, facts.formerRoute ?? ""].map(plainRoute).includes(plainRoute(name));
+  return ({ group: { facts } }) => [facts.route, facts.alias ?? ""].map(plainRoute).includes(plainRoute(name));
 }
 
 /** Matches the routes that write to `name`, which is a table, a column, or a pattern. */

@@ -52,7 +52,7 @@ export function failedTrialOf(history: History, violation: TrialViolation): Fail
   const places = assessment.response?.ownerRules?.map(placeOfRule) ?? [
     ...new Set([...wrong.map(({ change }) => change.place), ...kept, ...bounded]),
   ];
-  const { route: name, formerRoute } = group.facts;
+  const { route: name, alias } = group.facts;
   const sent = trial.sent.map((member) => group.facts.requests?.[member] ?? olderMemberFacts(member));
   const partners = [...new Set(sent.map(({ route }) => route))].filter(
     (other) => other !== name && !trial.plan?.flow && !trial.plan?.cleanup,
@@ -64,7 +64,7 @@ export function failedTrialOf(history: History, violation: TrialViolation): Fail
   const identity = wrongTrialOf(group, trial, assessment);
   const route: FailedRoute = {
     name,
-    ...(formerRoute !== undefined && { formerName: formerRoute }),
+    ...(alias !== undefined && { alias }),
     partners,
     disturbance: (!trial.plan?.flow && DISTURBANCES[trial.kind]) || "race",
     ...(identity && { identity }),

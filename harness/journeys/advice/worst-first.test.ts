@@ -175,10 +175,10 @@ test("a trace shows when the stored times were aged", () => {
 test("a known failure with the former name of its route still matches, and covers no other route", () => {
   const known = [knownFileOf([reportOfRoutes([{ ...BALANCE, route: "POST /api/:id/topups" }])])];
   const renamed = { ...BALANCE, route: "POST /api/billing/topups" };
-  const now = reportOfRoutes([{ ...renamed, formerRoute: "POST /api/:id/topups" }]);
+  const now = reportOfRoutes([{ ...renamed, alias: "POST /api/:id/topups" }]);
   expect(comparedWith(now, known)).toEqual({ result: "pass", new: [], fixed: [] });
   expect(comparedWith(reportOfRoutes([renamed]), known).result).toBe("fail");
-  expect(knownFileOf([now]).failures.flatMap(Object.keys)).not.toContain("formerName");
+  expect(knownFileOf([now]).failures.flatMap(Object.keys)).not.toContain("alias");
 });
 
 test("a refusal that hides its effect is the harm, and not the call", () => {

@@ -117,8 +117,8 @@ function usesToSplit(uses: readonly Use[], { kept, allowed }: SavedNames): reado
   if (selectsHandlers(accepted))
     return open.filter((use) => accepted.some(({ word }) => word === use.word) && !isAnswered(use));
   // The requests seem to run the same handler, so split the route only where the user's files already use the split
-  // name. Even then, a path segment must look like a handler's name (`hint`). Any other segment in an older file may be
-  // an object's name, and `formerRoute` already matches such names.
+  // name. Even then, a path segment must look like a handler's name (`hint`). Any other segment in those files may be
+  // an object's name, and `namesOf` already matches such names.
   return saved.filter(({ slot, hint }) => typeof slot === "string" || hint);
 }
 

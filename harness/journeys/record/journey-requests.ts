@@ -4,7 +4,7 @@ import { onceFor } from "../../core/once-for.ts";
 import type { StateChange } from "../../model/run/state-changes.ts";
 import { isVolatileField } from "../../model/run/trace-ids.ts";
 import type { Contract } from "../../model/target/contract.ts";
-import { type JourneyFile, plainRoute, valueFor } from "../../model/target/journeys.ts";
+import { type JourneyFile, valueFor } from "../../model/target/journeys.ts";
 import type { Responded } from "../../model/target/operation.ts";
 import type { Scope } from "../../model/target/route-answer.ts";
 import { plainAnswerOf, type RouteAnswer, scopeOf } from "../../model/target/route-answer.ts";
@@ -50,13 +50,11 @@ export function requestsOf(
   contract?: Contract,
 ): readonly JourneyRequest[] {
   const counts = new Map<string, number>();
-  const answers = new Map(Object.entries(journey.routes ?? {}).map(([route, answer]) => [plainRoute(route), answer]));
   return withNames(exchanges, journey).map(({ withItem, ...one }, index) => {
-    const { route, formerRoute } = one;
+    const { route, givenAnswer: answer } = one;
     const next = exchanges[index + 1];
     const count = (counts.get(route) ?? 0) + 1;
     counts.set(route, count);
-    const answer = answers.get(plainRoute(route)) ?? answers.get(plainRoute(formerRoute));
     const evidence = onceEvidenceOf(one, route, contract);
     const all = target.state.changes(one.before, one.settled);
     const changes = all.filter((change) => !target.noise.isEqual([change], []));

@@ -4,7 +4,7 @@ import { tableOf } from "../../model/run/table-state.ts";
 import { forgetSecrets, redacted } from "../../model/target/secrets.ts";
 import type { Checkpoint } from "../play/state/checkpoint.ts";
 import { PathTokens } from "./path-tokens.ts";
-import { formerIdWords, routeOf } from "./route-names.ts";
+import { keyWordsOf, routeOf } from "./route-names.ts";
 
 beforeEach(forgetSecrets);
 
@@ -25,6 +25,6 @@ test.each([
   tokens.learnFrom({ body: '{"password":"admin","pin":"4821"}' });
   tokens.learnFrom({ status: 200, body: '{"invite_token":"givenletters","pairing_code":604817,"key":"settings"}' });
   const request = exactRequest("POST", path, [], new Uint8Array());
-  expect(routeOf(request, formerIdWords(STATE), tokens.hideIn(path, STATE))).toBe(`POST ${route}`);
+  expect(routeOf(request, keyWordsOf(STATE), tokens.hideIn(path, STATE))).toBe(`POST ${route}`);
   expect(redacted(path, [])).toBe(recorded);
 });

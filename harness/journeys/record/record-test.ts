@@ -92,7 +92,7 @@ export interface Exchanged {
   /** Only for a request of a suite. Requests with the same `sequence` ran one after the other on the same stores. */
   readonly inSuite?: {
     readonly route: string;
-    readonly formerRoute: string;
+    readonly alias: string;
     readonly wordedRoute?: string | undefined;
     readonly sequence: number;
   };

@@ -1,21 +1,24 @@
-/** Names the route of a recorded request. It also finds the name that earlier releases gave that route. */
+/** Names the route of each recorded request, and finds its entries in the user's files. */
 
 import { type JourneyFile, plainRoute } from "../../model/target/journeys.ts";
-import { withoutEnvironment } from "../../model/target/secrets.ts";
 import { handlerRoutesOf } from "./handler-routes.ts";
 import type { Exchanged } from "./record-test.ts";
-import { formerIdWords, idWordsOf, itemWordsOf, routeOf, withFormerIds } from "./route-names.ts";
+import { idWordsOf, itemWordsOf, routeOf } from "./route-names.ts";
+import { type RequestNames, upgradedNames, upgradedSuiteNames } from "./upgrade-names.ts";
 
-export interface RouteNames {
-  readonly route: string;
-  /**
-   * The route's name in earlier releases, which a saved snapshot may still use.
-   * Never print it, because it may contain a secret token.
-   */
-  readonly formerRoute: string;
-  /** The route's name in earlier releases with secret tokens masked, which is safe to print. */
-  readonly formerName: string;
+/** What the snapshot and the answers say about a request. */
+interface Listing {
+  /** The name of its line in the snapshot. Several routes can share one. Print it only with `withoutEnvironment`. */
+  readonly snapshotLine: string;
+  /** The lines of the snapshot and the answers that are about it, in the form of `plainRoute`. */
+  readonly entries: readonly string[];
+  /** The user's answer, as the file has it. */
+  readonly givenAnswer: string | undefined;
+  /** The snapshot accepts that its repeat runs again. */
+  readonly isAccepted: boolean;
 }
+
+export type RouteNames = Pick<RequestNames, "route" | "alias"> & Listing;
 
 type Exchange = Pick<Exchanged, "request" | "before" | "settled" | "way" | "pathTokens" | "inSuite">;
 type Settings = Pick<
@@ -33,11 +36,13 @@ export function withFailingRoutes(file: JourneyFile, failingRoutes: readonly str
 export function withNames<One extends Exchange & Pick<Exchanged, "outcome" | "steps">>(
   all: readonly One[],
   file: Settings,
-): readonly (One & ReturnType<typeof namesOf>)[] {
-  const named = all.map((one) => ({ ...one, ...namesOf(one, all, file) }));
-  const withRenamed = (names: readonly string[]): readonly string[] => [
-    ...names,
-    ...named.flatMap(({ route, formerRoute }) => (names.includes(plainRoute(formerRoute)) ? plainRoute(route) : [])),
+): readonly (One & RouteNames & Pick<RequestNames, "withItem">)[] {
+  const named = all.map((one) => ({ one, ...namesOf(one, all, file) }));
+  const withTheirRoutes = (listed: readonly string[]): readonly string[] => [
+    ...listed,
+    ...named.flatMap(({ route, names }) =>
+      names.some((one) => listed.includes(plainRoute(one))) ? plainRoute(route) : [],
+    ),
   ];
   // A snapshot line with several values already checks each handler of its route, so that route is not split.
   const allowed = [
@@ -48,45 +53,38 @@ export function withNames<One extends Exchange & Pick<Exchanged, "outcome" | "st
     ...routesIn(file).filter((route) => !allowed.includes(route)),
     ...routesIn({ ...file, saved: {}, routes: {} }),
   ];
-  const routes = handlerRoutesOf(named, { kept: withRenamed(kept), allowed: withRenamed(allowed) });
-  return named.map((one, index) => {
-    const route = routes[index] ?? one.route;
-    return route === one.route ? one : { ...one, route, formerRoute: route, withItem: `${one.withItem} ${route}` };
+  const routes = handlerRoutesOf(
+    named.map(({ one, route }) => ({ ...one, route })),
+    { kept: withTheirRoutes(kept), allowed: withTheirRoutes(allowed) },
+  );
+  return named.map(({ one, route: unsplit, withItem, names, alias }, index) => {
+    const route = routes[index] ?? unsplit;
+    if (route === unsplit) return { ...one, route, alias, withItem, ...listingOf(route, file, names) };
+    return { ...one, route, alias, withItem: `${withItem} ${route}`, ...listingOf(route, file) };
   });
 }
 
-/**
- * Names a request's route, such as `PUT /cart/items/:id`.
- * In the result, `withItem` keeps the word that selects the row, as in `PUT /cart/items/mug`.
- */
-export function namesOf(one: Exchange, all: readonly Exchange[], file: Settings): RouteNames & { withItem: string } {
+/** Names a request's route, such as `PUT /cart/items/:id`. */
+export function namesOf(one: Exchange, all: readonly Exchange[], file: Settings): RequestNames {
   const { request, pathTokens, inSuite } = one;
-  if (inSuite) {
-    const { formerRoute, wordedRoute = inSuite.route } = inSuite;
-    const staysOlder = !isNamedIn(file, wordedRoute) && isNamedIn(file, inSuite.route);
-    const route = staysOlder ? inSuite.route : wordedRoute;
-    return { route, withItem: route, formerRoute, formerName: formerRoute };
-  }
+  if (inSuite) return upgradedSuiteNames(inSuite, routesIn(file));
   const isIdWord = idWordsOf(one, all.slice(0, all.indexOf(one)));
   const isItem = itemWordsOf(one, all);
   const route = routeOf(request, (...word) => isIdWord(...word) || isItem(...word), pathTokens);
-  const withItem = routeOf(request, isIdWord, pathTokens);
-  const wasId = route === withItem ? formerIdWords(one.settled) : isIdWord;
-  const older = {
-    route: withFormerIds(route),
-    withItem: withFormerIds(withItem),
-    formerRoute: withoutEnvironment(withFormerIds(route === withItem ? routeOf(request, wasId) : withItem)),
-    formerName: withFormerIds(routeOf(request, wasId, pathTokens)),
-  };
-  // Keep the route's name from earlier releases if the user's files use it. The snapshot describes each state by the
-  // names of the routes that lead to it. With a new name, the saved states would no longer match.
-  const staysOlder = !isNamedIn(file, route) && (isNamedIn(file, older.route) || isNamedIn(file, older.formerRoute));
-  if (older.route === route || staysOlder) return older;
-  return { route, withItem, formerRoute: withoutEnvironment(older.route), formerName: older.route };
+  return upgradedNames(one, { route, withItem: routeOf(request, isIdWord, pathTokens) }, isIdWord, routesIn(file));
 }
 
-function isNamedIn(file: Settings, route: string): boolean {
-  return routesIn(file).includes(plainRoute(route));
+/** Of several `names`, the first that has a line or an answer counts. */
+export function listingOf(route: string, file: Settings, names: readonly string[] = [route]): Listing {
+  const { saved = {}, accepted = {}, routes = {} } = file;
+  const answers = new Map(Object.entries(routes).map(([name, answer]) => [plainRoute(name), answer]));
+  const entries = [...new Set(names.map(plainRoute))].filter((name) => saved[name] || answers.has(name));
+  return {
+    snapshotLine: names.find((name) => saved[plainRoute(name)]) ?? route,
+    entries,
+    givenAnswer: entries.map((name) => answers.get(name)).find(Boolean),
+    isAccepted: entries.some((name) => accepted[name]),
+  };
 }
 
 function routesIn({

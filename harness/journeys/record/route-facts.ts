@@ -77,7 +77,7 @@ export async function factsOf(writer: Writer, all: readonly JourneyRequest[], jo
   return {
     journey,
     route: name,
-    ...(request.formerName !== name && { formerRoute: request.formerName }),
+    ...(request.alias !== name && { alias: request.alias }),
     firstCalls: await firstCallsOf(writer),
     ...(roles && {
       ...roles,
@@ -96,9 +96,7 @@ export async function factsOf(writer: Writer, all: readonly JourneyRequest[], jo
     mayRace: mayRace(request),
     pairs: [],
     ...(answer && { answer }),
-    ...((valueFor(name, file?.accepted) ?? valueFor(request.formerRoute, file?.accepted)) && {
-      isAccepted: true as const,
-    }),
+    ...(request.isAccepted && { isAccepted: true as const }),
     // If an experiment found the route's key, and the target file has a rule such as `once per key` for the route, the
     // first request with a key wins. The service must then ignore a different request with the same key.
     differentRequest: ofKey && request.scope ? ("ignored" as const) : differentRequest,

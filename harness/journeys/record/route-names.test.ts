@@ -2,7 +2,7 @@ import { expect, test } from "vitest";
 import { exactRequest } from "../../http/actions/request/exact-request.ts";
 import { tableOf } from "../../model/run/table-state.ts";
 import type { Checkpoint } from "../play/state/checkpoint.ts";
-import { formerIdWords, idWordsOf, itemWordsOf, routeOf } from "./route-names.ts";
+import { idWordsOf, itemWordsOf, keyWordsOf, routeOf } from "./route-names.ts";
 
 function stateOf(rows: Record<string, readonly string[]>, changed = ""): Checkpoint {
   const tables = Object.entries(rows).map(
@@ -35,7 +35,7 @@ test.each([
   const request = exactRequest("POST", path, [], new Uint8Array());
   const exchange = { before: stateOf(ALL), settled: stateOf(ALL, "hammer") };
   expect(routeOf(request, idWordsOf(exchange, EARLIER))).toBe(`POST ${route}`);
-  expect(routeOf(request, formerIdWords(exchange.settled))).toBe(`POST ${former}`);
+  expect(routeOf(request, keyWordsOf(exchange.settled))).toBe(`POST ${former}`);
 });
 
 test("the words of requests with the same statements are one route, unless a POST may name its action", () => {

@@ -8,7 +8,7 @@ import type { Exchanged } from "./record-test.ts";
 
 const VERSION = /^(v\d[a-z\d.]{0,8}|\d\.\d|\d{4}-\d\d(-\d\d)?|oauth2|2fa|3ds|s3|i18n|b2[bc])$/;
 /** Matches a version at the end of a literal path segment, as in `ship-v2`. */
-const VERSION_SUFFIX = /(?<=\p{L}{2})[-_.,:;]v\d{1,2}$/u;
+export const VERSION_SUFFIX = /(?<=\p{L}{2})[-_.,:;]v\d{1,2}$/u;
 const ID_SHAPE = /[\d%@]|^(?=.*[a-z])(.*[A-Z]){4}/;
 /** The first field of a GraphQL operation, after its alias. */
 const GRAPHQL_FIELD = /^\s*(?:mutation|query)?[^{]*\{\s*(?:\w+\s*:\s*)?(\w+)/;
@@ -57,12 +57,12 @@ export function itemWordsOf(exchange: Item, all: readonly Item[]): IsIdWord {
       const isAlike = other.way === way && other.request.method === request.method && theirs.length === own.length;
       return isAlike && own.every((segment, at) => (segment === word) !== (segment === theirs[at]));
     };
-    return namesRow && (formerIdWords(before)(word, "") || all.some(hasOtherWord));
+    return namesRow && (keyWordsOf(before)(word, "") || all.some(hasOtherWord));
   };
 }
 
-/** The rule of earlier releases: every path segment that equals a primary key is an id. */
-export function formerIdWords(state: Checkpoint): IsIdWord {
+/** Finds the path segments that equal the primary key of any row. */
+export function keyWordsOf(state: Checkpoint): IsIdWord {
   return (word) => [...tablesIn(state).values()].some(({ rows }) => rows.has(word));
 }
 
@@ -79,15 +79,6 @@ export function routeOf(request: HttpRequest, isIdWord: IsIdWord, tokens: readon
     ? fields.get("/method")
     : (GRAPHQL_FIELD.exec(fields.get("/query") ?? "")?.[1] ?? fields.get("/operationName"));
   return [request.method, path.join("/"), ...(operation ? [operation] : [])].join(" ");
-}
-
-/**
- * Returns the name that releases up to 0.10.0 gave the route.
- * They replaced a path segment with `:id` if it had a non-ASCII letter or a version suffix, as in `café` or `ship-v2`.
- */
-export function withFormerIds(route: string): string {
-  const wasId = (part: string): boolean => /\P{ASCII}/u.test(part) || VERSION_SUFFIX.test(part);
-  return route.replace(/ \S+/, (path) => path.replace(/[^/ ]+/g, (part) => (wasId(part) ? ":id" : part)));
 }
 
 export function segmentsOf({ path }: HttpRequest): readonly string[] {

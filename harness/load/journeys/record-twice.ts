@@ -107,7 +107,7 @@ function withoutPolls(all: readonly JourneyRequest[]): readonly Polled[] {
 
 function stepOf(one: Polled, other: Polled, script: JourneyStep["script"], { saved }: JourneyFile): JourneyStep {
   const { route, response, answer, onceBy, key, isSigned, request } = one;
-  const effects = saved?.[plainRoute(route)] ?? saved?.[plainRoute(one.formerRoute)];
+  const effects = saved?.[plainRoute(one.snapshotLine)];
   const wasSafe = answer === undefined && effects?.every((effect) => effect !== "runs-again");
   const waitMs = Math.min(one.waitMs, other.waitMs);
   const places = one.changes

@@ -57,8 +57,8 @@ export interface RouteFacts {
    * Each different use of it is tested separately, under a name such as `POST /orders #2`.
    */
   readonly route: string;
-  /** The route's name in earlier releases, if it differs. Their files of known failures still use that name. */
-  readonly formerRoute?: string;
+  /** A second name by which the user's files may list the route, such as `POST /json` for `POST /json save`. */
+  readonly alias?: string;
   /** For each request name: why that request must take effect only once. The recorded request has the group's own name. */
   readonly onceBy: Readonly<Record<string, OnceBy>>;
   /** The route and the changed field of each request, by name. Absent in older histories. */

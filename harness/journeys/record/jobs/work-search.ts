@@ -4,7 +4,7 @@ import { routeOfJob, type TimedJob } from "../../../model/run/timed-job.ts";
 import { isNamedAsBookkeeping } from "../../../model/run/usual-names.ts";
 import { baseNameOf } from "../../../model/run/writes.ts";
 import { gistOf } from "../../../model/target/command.ts";
-import { type JourneyFile, valueFor } from "../../../model/target/journeys.ts";
+import type { JourneyFile } from "../../../model/target/journeys.ts";
 import { describe, excerpt } from "../../../model/target/operation.ts";
 import { plainAnswerOf } from "../../../model/target/route-answer.ts";
 import { deletesRows } from "../../../model/text/sql.ts";
@@ -13,6 +13,7 @@ import { type Checkpoint, changedRows } from "../../play/state/checkpoint.ts";
 import type { ProbeSetting } from "../identity/probe.ts";
 import { writtenRows } from "../journey-actions.ts";
 import { type JourneyRequest, withEvidence, writesIn } from "../journey-requests.ts";
+import { listingOf } from "../request-names.ts";
 import { requestOfJob, runJob } from "./job-run.ts";
 import { isOnlyCleared, losesKey } from "./lost-keys.ts";
 import { AGES, afterTime } from "./passed-time.ts";
@@ -201,8 +202,8 @@ export class WorkSearch {
     else if (outcome.status >= 400)
       this.failure = `it ended with ${describe(outcome)} (${excerpt(gistOf(outcome.body.text))})`;
     const changes = this.#changes(before, settled);
-    const names = { formerRoute: own.route, formerName: own.route };
-    const answer = plainAnswerOf(valueFor(own.route, this.#file.routes));
+    const names = { alias: own.route, ...listingOf(own.route, this.#file) };
+    const answer = plainAnswerOf(names.givenAnswer);
     const shape = JSON.stringify([own.route, writesIn(changes)]);
     return withEvidence(
       { ...own, ...ran, ...names, answer, changes, shape, after: settled, isScheduled: true, isSigned: false },

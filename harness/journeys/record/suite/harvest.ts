@@ -5,8 +5,8 @@ import type { TestRows } from "./database/test-rows.ts";
 
 export interface NamedRequest extends SentRequest {
   readonly route: string;
-  /** The name that earlier releases gave the route. A snapshot may still have it. */
-  readonly formerRoute: string;
+  /** Like `route`, but it has `:id` for the name of a procedure. The user's files may have this name. */
+  readonly alias: string;
   /** Like `route`, but it keeps path segments such as `ship-v2` or `café`, which `route` replaces with `:id`. */
   readonly wordedRoute?: string;
   /**

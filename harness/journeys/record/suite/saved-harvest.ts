@@ -17,7 +17,7 @@ import { beginFingerprint, type Fingerprint, type TakenFingerprint } from "../..
 import type { Harvest } from "./harvest.ts";
 
 /** Raise this number when `Harvest` changes. A file of another format makes the suite run again. */
-const FORMAT = 3;
+const FORMAT = 4;
 const CIPHER = "aes-256-gcm";
 const BYTES = { nonce: 12, tag: 16 };
 /** Requests have nearly the same rows, and only a large window finds those. */

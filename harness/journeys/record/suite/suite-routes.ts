@@ -2,8 +2,9 @@
 
 import type { HttpRequest } from "../../../model/target/operation.ts";
 import type { SourceFile } from "../../../service/source/project-files.ts";
-import { routeOf, withFormerIds } from "../route-names.ts";
+import { routeOf } from "../route-names.ts";
 import { likelyHandlerOf } from "../selectors.ts";
+import { suiteAliasOf } from "../upgrade-names.ts";
 import type { NamedRequest } from "./harvest.ts";
 
 /** Such as `withdraw`, `wallet.createV2`, or a batch of tRPC: `deposit,withdraw`. */
@@ -12,7 +13,7 @@ const PROCEDURE = /^[a-z](?:[a-zA-Z_.,-]|(?<=[vV])\d)*$/;
 export type RouteNamer = (
   request: HttpRequest,
   params?: readonly string[],
-) => Pick<NamedRequest, "route" | "formerRoute" | "wordedRoute" | "handler">;
+) => Pick<NamedRequest, "route" | "alias" | "wordedRoute" | "handler">;
 
 /**
  * A parameter of the router is an id, unless it ends the path of a POST and the code of the service spells its value.
@@ -22,11 +23,11 @@ export function routeNamerFor(sources: readonly SourceFile[]): RouteNamer {
   const words = new Set(sources.flatMap(({ text }) => text.match(/[a-z][\w-]*/gi) ?? []));
   return (request, params = []) => {
     const worded = routeOf(request, () => false, params);
-    const formerRoute = withFormerIds(worded);
+    const alias = suiteAliasOf(worded);
     const [, last = ""] = /^[^?]*\/([^/?]+)\/?(\?|$)/.exec(request.path) ?? [];
     const isProcedure =
       request.method === "POST" && PROCEDURE.test(last) && last.split(/[.,]/).every((one) => words.has(one));
     const named = (route: string): string => (isProcedure ? route.replace(/:id(?=\/?( |$))/, last) : route);
-    return { formerRoute, route: named(formerRoute), wordedRoute: named(worded), handler: likelyHandlerOf(request) };
+    return { alias, route: named(alias), wordedRoute: named(worded), handler: likelyHandlerOf(request) };
   };
 }

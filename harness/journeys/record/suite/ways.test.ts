@@ -7,7 +7,7 @@ function request(route: string, changed: string[], ...replaced: string[]): Suite
   const rows = { tables: {}, counters: {} };
   return {
     route,
-    formerRoute: route,
+    alias: route,
     response: { status: 200, headers: {}, body: "" },
     method,
     path,

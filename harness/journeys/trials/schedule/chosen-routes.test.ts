@@ -5,6 +5,6 @@ import { ChosenRoutes } from "./chosen-routes.ts";
 test("--route takes each of the earlier names of one route", () => {
   const route = "PUT /cart/items/:id";
   const chosen = new ChosenRoutes({ routes: ["PUT /cart/items/tee"] });
-  for (const word of ["tee", "mug"]) chosen.wants({ route, formerName: `PUT /cart/items/${word}` } as JourneyRequest);
+  for (const word of ["tee", "mug"]) chosen.wants({ route, alias: `PUT /cart/items/${word}` } as JourneyRequest);
   expect(() => chosen.check([route])).not.toThrow();
 });

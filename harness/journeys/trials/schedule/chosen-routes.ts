@@ -15,8 +15,8 @@ export function dealtRouteOf({ route, onceBy, measuredKey }: JourneyRequest): De
 export class ChosenRoutes {
   readonly #choice: RouteChoice;
   readonly #dealer: RouteDealer | undefined;
-  /** Maps each route seen so far to the names that earlier releases gave it. */
-  readonly #formerNames = new Map<string, Set<string>>();
+  /** Maps each route seen so far to its other names. */
+  readonly #aliases = new Map<string, Set<string>>();
   /** One fallback route for each journey, which a shard tests if no route was assigned to it. */
   readonly spares = new Map<string, string>();
 
@@ -65,28 +65,28 @@ export class ChosenRoutes {
    */
   check(tested: readonly string[] | undefined): void {
     const { routes = [], shard } = this.#choice;
-    const recorded = shard || !tested ? [...this.#formerNames.keys()] : tested;
+    const recorded = shard || !tested ? [...this.#aliases.keys()] : tested;
     const text = routes.find((one) => !recorded.some((route) => this.#names(one, route)));
     if (text !== undefined)
       throw new TestFailure(
         "usage",
         noSuchRoute(
           text,
-          [...this.#formerNames.keys()].filter((route) => !namesRoute(text, route)),
+          [...this.#aliases.keys()].filter((route) => !namesRoute(text, route)),
         ),
       );
   }
 
-  #noteName({ route, formerName }: JourneyRequest): void {
-    this.#formerNames.set(route, (this.#formerNames.get(route) ?? new Set<string>()).add(formerName));
+  #noteName({ route, alias }: JourneyRequest): void {
+    this.#aliases.set(route, (this.#aliases.get(route) ?? new Set<string>()).add(alias));
   }
 
   #isNamed(route: string): boolean {
     return this.#choice.routes?.some((text) => this.#names(text, route)) ?? true;
   }
 
-  /** Whether a `--route` value matches the route, by its current name or by its name in earlier releases. */
+  /** Whether a `--route` value matches the route, by any of its names. */
   #names(text: string, route: string): boolean {
-    return [route, ...(this.#formerNames.get(route) ?? [])].some((name) => namesRoute(text, name));
+    return [route, ...(this.#aliases.get(route) ?? [])].some((name) => namesRoute(text, name));
   }
 }

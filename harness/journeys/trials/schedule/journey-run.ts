@@ -368,7 +368,7 @@ export class JourneyRun {
     this.missingSnapshot = missingSnapshotOf(this.file, this.service.target);
     if (this.missingSnapshot) this.obstacles.add(this.missingSnapshot);
     const known = [...new Set(all.map(({ route }) => route))];
-    const sent = [...known, ...all.map((one) => one.formerRoute)].map(plainRoute);
+    const sent = all.flatMap(({ entries }) => entries);
     // An entry in `routes` normally needs a request in the test. `once` does not. Neither does `untested`, if the
     // snapshot file lists the routes that no test sends (`unreached`).
     const needsNoRequest = ["once", ...(this.file.unreached ? ["untested"] : [])];

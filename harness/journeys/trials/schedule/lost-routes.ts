@@ -35,7 +35,7 @@ export function lostRoutesOf(
   const promised = Object.keys(routes).filter((route) => plainAnswerOf(routes[route]) === "once");
   const listed = updatesSnapshots ? [] : Object.keys(saved).filter((route) => !answered.includes(plainRoute(route)));
   const lost = [...promised, ...listed].flatMap((route) => {
-    const isOfRoute = (one: JourneyRequest) => [one.route, one.formerRoute].map(plainRoute).includes(plainRoute(route));
+    const isOfRoute = (one: JourneyRequest) => one.entries.includes(plainRoute(route));
     const [sent, isPromised] = [all.find(isOfRoute), promised.includes(route)];
     // A GET that wrote nothing is not reported, because it may write only occasionally, as when it fills a cache.
     if (playing.some(isOfRoute) || (sent?.request.method === "GET" && !isPromised)) return [];

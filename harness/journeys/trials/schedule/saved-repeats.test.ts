@@ -12,7 +12,7 @@ const AGAIN = { ...REPLAY, effect: "runs-again" } as const;
 const REFUSAL = { ...REPLAY, effect: "refused", status: 409 } as const;
 
 function routeWith(facts: Partial<RouteFacts>, request: object = { key: "k" }): JourneyRoute {
-  return { request: { route: "POST /pay", formerRoute: "POST /pay", ...request }, run: { facts } } as JourneyRoute;
+  return { request: { route: "POST /pay", snapshotLine: "POST /pay", ...request }, run: { facts } } as JourneyRoute;
 }
 
 function marksOf(line: string, ...routes: JourneyRoute[]): readonly string[] {

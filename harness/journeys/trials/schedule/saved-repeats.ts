@@ -22,11 +22,9 @@ import type { JourneyRoute } from "../journey-route.ts";
 export function compareWithSnapshot(routes: Iterable<JourneyRoute>, file: JourneyFile, isUpdated = false): void {
   const { saved, accepted = {} } = file;
   if (saved === undefined) return;
-  // An older snapshot may list several of today's routes under one name. That entry then holds their results in order.
-  const nameOf = ({ request: { route, formerRoute } }: JourneyRoute): string =>
-    saved[plainRoute(route)] || !saved[plainRoute(formerRoute)] ? route : formerRoute;
   const guarded = [...routes].filter(({ run }) => [undefined, "once"].includes(run.facts.answer));
-  for (const [line, same] of grouped(guarded, (one) => plainRoute(nameOf(one)))) {
+  // A line has the results of all its requests, in order.
+  for (const [line, same] of grouped(guarded, ({ request }) => plainRoute(request.snapshotLine))) {
     const was = saved[line] ?? [];
     const now = same.map(({ run }) => repeatToSave(run.facts));
     // Only a request with a key can count as replayed. If the test has dropped the key, do not blame the service.
@@ -42,7 +40,7 @@ export function compareWithSnapshot(routes: Iterable<JourneyRoute>, file: Journe
           one === "runs-again" && accepted[line] ? "accepted" : repeatInWords(one),
         );
         facts.savedRepeat = savedRepeat;
-        facts.acceptingLine = `${withoutEnvironment(nameOf(same[0])).replace(/ #\d+$/, "")}: ${listInSnapshot(words)}`;
+        facts.acceptingLine = `${withoutEnvironment(same[0].request.snapshotLine).replace(/ #\d+$/, "")}: ${listInSnapshot(words)}`;
       }
       if (savedRepeat || facts.answer) continue;
       const isLike = (one: SavedRepeat): boolean => (isSafeRepeat(effect) ? isSafeRepeat(one) : one === effect);

@@ -54,7 +54,7 @@ export class Survey {
 }
 
 function sharesLine(one: JourneyRequest, other: JourneyRequest): boolean {
-  return one.route === other.route || one.formerRoute === other.formerRoute;
+  return one.route === other.route || one.snapshotLine === other.snapshotLine;
 }
 
 function jobOf({ ofJobs = [] }: JourneyRequest): string {

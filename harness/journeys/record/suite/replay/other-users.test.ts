@@ -5,7 +5,7 @@ import { asNearUsers } from "./other-users.ts";
 function logged(route: string, atMs: number, token?: string, issued?: string): LoggedRequest {
   const headers = token ? [["authorization", `Bearer ${token}`] as const] : [];
   const response = { status: 201, headers: {}, body: JSON.stringify({ token: issued }) };
-  return { route, formerRoute: route, atMs, method: "POST", path: "/", headers, body: "", status: 201, response };
+  return { route, alias: route, atMs, method: "POST", path: "/", headers, body: "", status: 201, response };
 }
 
 test("a second user who has only signed up is more likely than the user of the next test", () => {

@@ -70,7 +70,7 @@ export async function replay(
     exchanges: [...onRows.sequences, ...inOrder.sequences].flatMap((accepted, sequence) =>
       accepted.map(({ exchange, request }) => ({
         ...exchange,
-        inSuite: { route: request.route, formerRoute: request.formerRoute, wordedRoute: request.wordedRoute, sequence },
+        inSuite: { route: request.route, alias: request.alias, wordedRoute: request.wordedRoute, sequence },
         ...(accepted.length === 1 && { nearUsers: usersNear(request) }),
       })),
     ),
