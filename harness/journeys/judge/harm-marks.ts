@@ -1,5 +1,7 @@
 /** Describes a harm so that two runs can compare it, although their tests may draw different data. */
+import { DAY_MS } from "../../core/duration.ts";
 import { grouped } from "../../core/grouped.ts";
+import { daysIn, FINEST_SECONDS } from "../../model/run/deadline.ts";
 import type { RouteGroup } from "../../model/run/route-group.ts";
 import { isNumeric, type StateChange, type StateDifference } from "../../model/run/state-changes.ts";
 import { writesOnce } from "./right-ends.ts";
@@ -14,12 +16,16 @@ export interface Mark {
   readonly size: number;
   /** The wrong amount itself, and what one request moves there. Absent if no amount is wrong. */
   readonly amount?: { readonly total: number; readonly step: number };
+  /** How far a timestamp is from the right one. Absent if no timestamp is wrong. */
+  readonly seconds?: number;
 }
 
 /** Removes the error of binary fractions before a size is rounded up. */
 const ROUNDING = 1e-6;
 /** If the test has drawn another amount, the wrong share of it may be larger by this factor. */
 const SHARE_SLACK = 1.25;
+/** The same extension may be longer by this factor on another day, because months differ in length. */
+const TIME_SLACK = 31 / 28;
 
 export function marksOf(group: RouteGroup, differences: readonly StateDifference[]): readonly Mark[] {
   const all = differences.map((one) => markOf(group, one));
@@ -29,14 +35,23 @@ export function marksOf(group: RouteGroup, differences: readonly StateDifference
       total: sumOf((one) => one.amount?.total),
       step: Math.max(...same.map((one) => one.amount?.step ?? 0)),
     };
-    return { ...same[0], size: sumOf(({ size }) => size), ...(amount.total > 0 && { amount }) };
+    const seconds = sumOf((one) => one.seconds);
+    return {
+      ...same[0],
+      size: sumOf(({ size }) => size),
+      ...(amount.total > 0 && { amount }),
+      ...(seconds > 0 && { seconds }),
+    };
   });
 }
 
 /** Whether `others` has each of `marks`, at most `times` smaller. */
 export function isWithin(marks: readonly Mark[], others: readonly Mark[], times = 1): boolean {
   const covers = (other: Mark, mark: Mark): boolean =>
-    other.name === mark.name && other.size * times >= mark.size && coversAmount(other, mark, times);
+    other.name === mark.name &&
+    other.size * times >= mark.size &&
+    coversAmount(other, mark, times) &&
+    (mark.seconds ?? 0) <= (other.seconds ?? 0) * times * TIME_SLACK + FINEST_SECONDS;
   return marks.every((mark) => others.some((other) => covers(other, mark)));
 }
 
@@ -67,8 +82,17 @@ function markOf(group: RouteGroup, difference: StateDifference): Mark {
   const size = Math.max(1, Math.ceil(total / step - ROUNDING));
   // A part of a JSON path with a digit is an index or an id, which may differ between runs.
   const what = side === "other" ? column.replaceAll(/\/[^/]*\d[^/]*/g, "/*") : `${side} ${kind}`;
-  const name = `${place}: ${what}${amount < 0 ? " down" : ""}`;
-  return { place, name, size, ...(total > 0 && { amount: { total, step } }) };
+  const seconds = secondsLate(difference);
+  const name = `${place}: ${what}${amount < 0 || seconds < 0 ? " down" : ""}`;
+  return { place, name, size, seconds: Math.abs(seconds), ...(total > 0 && { amount: { total, step } }) };
+}
+
+/** How much later a timestamp is than the right one. Zero for any other difference. */
+function secondsLate(difference: StateDifference): number {
+  if (difference.side !== "other") return 0;
+  const [actual, expected] = [daysIn(difference.actual), daysIn(difference.expected)];
+  const days = actual === undefined || expected === undefined ? 0 : actual - expected;
+  return difference.laterBy ?? (days * DAY_MS) / 1000;
 }
 
 function stepOf({ cells, was }: StateChange, column: string): number {

@@ -3,6 +3,7 @@
  * One of them must also match its final state.
  */
 
+import { grouped } from "../../core/grouped.ts";
 import { onceFor } from "../../core/once-for.ts";
 import { batchOf } from "../../model/run/batch.ts";
 import type { Reading } from "../../model/run/route-facts.ts";
@@ -29,7 +30,10 @@ export function sequencesFor(group: RouteGroup, trial: RouteTrial): readonly Seq
   );
 }
 
-/** Returns the recorded baselines that this trial may be compared with. */
+/**
+ * Returns the recorded baselines that this trial may be compared with. Of two equally close ones the first counts, so
+ * their order must not depend on which one a run played first.
+ */
 export function playsFor(group: RouteGroup, trial: RouteTrial): readonly RouteTrial[] {
   const wanted = new Set(sequencesFor(group, trial).map((one) => JSON.stringify(one)));
   // When testing whether a finished job runs again later, exclude baselines that skipped time,
@@ -39,7 +43,11 @@ export function playsFor(group: RouteGroup, trial: RouteTrial): readonly RouteTr
   const isInTime = ({ agedMs, hasOutlastedKeys }: RouteTrial["end"]): boolean =>
     (hasWaited || !agedMs) && (!hasOutlastedKeys || trial.fault !== undefined);
   const baselines = group.trials.filter(({ kind, story }) => kind === "clean" && story === trial.story);
-  return baselines.filter(({ sent, end }) => isInTime(end) && wanted.has(JSON.stringify(sent)));
+  const bySequence = grouped(
+    baselines.filter(({ end }) => isInTime(end)),
+    ({ sent }) => JSON.stringify(sent),
+  );
+  return [...wanted].flatMap((sequence) => bySequence.get(sequence) ?? []);
 }
 
 /** Whether the baseline accepts each request that succeeded in the trial, and none that was only refused. */

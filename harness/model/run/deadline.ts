@@ -25,3 +25,14 @@ export function deadlineInWords(deadline: Deadline | undefined): string {
   const [hours, rest] = [Math.floor(minutes / 60), minutes % 60];
   return `<in ${[hours > 0 && `${hours} h`, (rest > 0 || hours === 0) && `${rest} min`].filter(Boolean).join(" ")}>`;
 }
+
+/** Masks a time as its distance from the start of the trial, in whole days. */
+export function daysInWords(days: number): string {
+  return days === 0 ? "<today>" : days > 0 ? `<in ${days} days>` : `<${-days} days ago>`;
+}
+
+/** Reads what `daysInWords` has written. Returns undefined for any other cell. */
+export function daysIn(cell: string | null | undefined): number | undefined {
+  const [whole, ahead, ago] = /^<(?:today|in (\d+) days|(\d+) days ago)>$/.exec(cell ?? "") ?? [];
+  return whole === undefined ? undefined : Number(ahead ?? 0) - Number(ago ?? 0);
+}

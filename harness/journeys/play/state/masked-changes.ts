@@ -1,6 +1,7 @@
 /** Lists the changes between two checkpoints with random ids, times, and secrets masked, so that identical runs compare equal. */
 
 import { DAY_MS } from "../../../core/duration.ts";
+import { daysInWords } from "../../../model/run/deadline.ts";
 import { isLargeCell } from "../../../model/run/large-cells.ts";
 import { isNumeric, type StateChange } from "../../../model/run/state-changes.ts";
 import type { Row } from "../../../model/run/store-state.ts";
@@ -119,5 +120,5 @@ function hashOfFile(value: string): string {
 function dayOf(time: string, beganMs: number): string {
   const days = Math.floor((epochMsOf(time) - beganMs) / DAY_MS + DAY_OFFSET);
   if (Number.isNaN(days) || (!time.includes(":") && Math.abs(days) > DAYS_MAX)) return time;
-  return days === 0 ? "<today>" : days > 0 ? `<in ${days} days>` : `<${-days} days ago>`;
+  return daysInWords(days);
 }
