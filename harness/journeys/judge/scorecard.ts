@@ -34,7 +34,6 @@ import { findingInWords, type TrialResult, trialResults } from "./trial-results.
 /** The id of a placeholder that stands for all trials of one scorecard cell (one route in one situation). */
 const ANY_TRIAL = "any trial";
 const PLAIN_REPEAT = "a repeat that changes nothing";
-const OLD_QUESTION = "it has an old question";
 const NOT_PROVED = "it writes nothing that counts as an effect";
 /** This message names no route, so the report prints it once for all unfinished routes. */
 const UNFINISHED = "the run ended before its last trial. The scorecard says which trials each route has had";
@@ -154,11 +153,7 @@ const evidenceOf = onceFor((group: RouteGroup): readonly Evidence[] => {
 /** If a cell does not pass on the merge base either, an undecided candidate in it neither blocks nor earns a `✓`. */
 function unlessOld(evidence: Evidence, { facts }: RouteGroup): Evidence {
   if (evidence.state !== "undecided" || !facts.oldCells?.includes(evidence.situation)) return evidence;
-  return {
-    ...evidence,
-    state: "limit",
-    reason: evidence.isAsked ? OLD_QUESTION : `as on the base, ${evidence.reason}`,
-  };
+  return { ...evidence, state: "limit", reason: `as on the base, ${evidence.reason}` };
 }
 
 function ofTrial(group: RouteGroup, trial: RouteTrial, result: TrialResult): Evidence {
