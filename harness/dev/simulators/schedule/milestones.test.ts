@@ -1,8 +1,8 @@
 import { expect, test } from "vitest";
 import { sequenceTrial } from "../../../journeys/plans/route-plans.ts";
 import type { RouteRun } from "../../../journeys/play/route-run.ts";
+import { Milestones } from "../../../journeys/resume/milestones.ts";
 import type { ListedPhase } from "../../../journeys/trials/columns/listed-phase.ts";
-import { Milestones } from "../../../journeys/trials/resume/milestones.ts";
 import { standIn } from "./stand-ins.ts";
 
 function begun({ hasJustWorked = true, awaitsLateWrites = false, earlier = new Map<string, unknown>() } = {}) {

@@ -6,8 +6,8 @@ import { mayUse } from "../../plans/route-plans.ts";
 import type { Start } from "../../play/baselines/baselines.ts";
 import { isInJob } from "../../play/findings.ts";
 import type { RouteRun } from "../../play/route-run.ts";
+import { unlessPlayed } from "../earlier-work.ts";
 import type { Extent } from "../journey-route.ts";
-import { unlessPlayed } from "../resume/earlier-work.ts";
 import { tryThirdCopy } from "./at-once/third-copy.ts";
 
 /** Limits the trials in one list, so that a request with very many steps does not take forever. */

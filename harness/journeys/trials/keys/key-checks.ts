@@ -10,8 +10,8 @@ import { isChosen, type ScenarioChoice } from "../../../model/run/route-choice.t
 import type { SavedKeyChecks } from "../../../model/run/saved-progress.ts";
 import type { RunContext } from "../../../service/run-context.ts";
 import { keyAt } from "../../record/once-evidence.ts";
+import { earlierWorkOn } from "../earlier-work.ts";
 import type { JourneyRoute } from "../journey-route.ts";
-import { earlierWorkOn } from "../resume/earlier-work.ts";
 import { malformedKey, missingKey, similarKeys, suffixedKeys } from "./form-scenarios.ts";
 import { acceptsFreshKey, replays } from "./key-experiments.ts";
 import { placeInWords } from "./key-place.ts";

@@ -16,7 +16,7 @@ import type { ListedPhase } from "../columns/listed-phase.ts";
 import { REPEATS } from "../columns/retry/phases.ts";
 import type { JourneyRoute, Opening } from "../journey-route.ts";
 import type { KeyChecks } from "../keys/key-checks.ts";
-import type { ProgressNotes } from "../resume/progress-notes.ts";
+import type { ProgressNotes } from "../progress-notes.ts";
 import { Costs } from "./costs.ts";
 import { RouteList } from "./route-list.ts";
 
@@ -86,7 +86,7 @@ export class Agenda {
   first: object | undefined;
   /** How many further environments take work. */
   helpers = 0;
-  /** Saves the progress for `--resume`. It is absent in commands that cannot be resumed. */
+  /** Hears of the progress of the trials. Absent if nothing listens. */
   progress: ProgressNotes | undefined;
   /** With `--since`: also selects the routes that have failed or differ from the snapshot. Call between turns. */
   selectMore: (() => void) | undefined;

@@ -10,9 +10,9 @@ import type { ObservedStep } from "../../../plans/route-plans.ts";
 import { AGES_MS } from "../../../play/ending/ending.ts";
 import { isSamePoint } from "../../../play/gate/point-names.ts";
 import { failAt } from "../../../play/steps/fail-at.ts";
+import { unlessPlayed } from "../../earlier-work.ts";
 import type { Phase } from "../../journey-route.ts";
 import { effectPoint } from "../../keys/key-experiments.ts";
-import { unlessPlayed } from "../../resume/earlier-work.ts";
 import { AFTER_FAILURE } from "../common-gaps.ts";
 import { handlerOf, listed } from "../try-plans.ts";
 

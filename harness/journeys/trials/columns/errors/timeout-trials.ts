@@ -3,8 +3,8 @@
 import { implied } from "../../../../model/run/candidates.ts";
 import { type PlannedTrial, settled } from "../../../plans/planned-trial.ts";
 import { faultTrial, type Handler, type ObservedStep } from "../../../plans/route-plans.ts";
+import { unlessPlayed } from "../../earlier-work.ts";
 import type { Extent, Phase } from "../../journey-route.ts";
-import { unlessPlayed } from "../../resume/earlier-work.ts";
 import { handlerOf, listed, withoutTriedJobs } from "../try-plans.ts";
 import { callsOf } from "./failure-trials.ts";
 

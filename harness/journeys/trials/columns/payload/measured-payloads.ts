@@ -7,10 +7,10 @@
 import { answerLine } from "../../../../model/run/answer-line.ts";
 import type { TrialPlan } from "../../../../model/run/trial-plan.ts";
 import { valueFor } from "../../../../model/target/journeys.ts";
+import { unlessPlayed } from "../../earlier-work.ts";
 import { settingsOf } from "../../experiments/life/key-life.ts";
 import { ask } from "../../experiments/unpromised.ts";
 import type { JourneyRoute } from "../../journey-route.ts";
-import { unlessPlayed } from "../../resume/earlier-work.ts";
 import { listed } from "../try-plans.ts";
 
 export async function tryOtherRequests(route: JourneyRoute, plans: readonly TrialPlan[]): Promise<void> {

@@ -9,8 +9,8 @@ import { freshId, isNamedAsId, isOfCaller } from "../../../record/identity/clien
 import { type Probe, probeOf } from "../../../record/identity/probe.ts";
 import { partInWords, partsOf, type RequestPart, withId } from "../../../record/identity/request-parts.ts";
 import { isSealed } from "../../../record/identity/signers.ts";
+import { earlierWorkOn } from "../../earlier-work.ts";
 import { hasOwnKey, type JourneyRoute, type Phase } from "../../journey-route.ts";
-import { earlierWorkOn } from "../../resume/earlier-work.ts";
 import { otherFieldsOf } from "../requests/other-fields.ts";
 import { nextValue } from "../requests/other-values.ts";
 import { asOtherUsers, credentialsOf } from "../requests/variants.ts";

@@ -1,10 +1,10 @@
 /** Merges the results that a resumed run and its earlier runs have for one route. */
 
-import type { RouteGroup } from "../../../model/run/route-group.ts";
-import type { CellGap } from "../../../model/run/scorecard.ts";
-import type { Varying } from "../../../model/run/state-changes.ts";
-import { trialsApart } from "../../play/recorded-group.ts";
-import { joinedRecords } from "../schedule/route-record.ts";
+import type { RouteGroup } from "../../model/run/route-group.ts";
+import type { CellGap } from "../../model/run/scorecard.ts";
+import type { Varying } from "../../model/run/state-changes.ts";
+import { trialsApart } from "../play/recorded-group.ts";
+import { joinedRecords } from "../trials/schedule/route-record.ts";
 import { withoutNumbers } from "./milestones.ts";
 
 export function joinedRuns(own: RouteGroup, earlier: readonly RouteGroup[]): RouteGroup {

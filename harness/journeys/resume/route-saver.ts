@@ -1,11 +1,11 @@
 /** Turns what one environment records about a route into entries of the progress file. */
 
-import { shortHash } from "../../../core/short-hash.ts";
-import type { RouteTrial } from "../../../model/run/route-group.ts";
-import type { Milestone, RouteEntry } from "../../../model/run/saved-progress.ts";
-import type { JourneyRoute } from "../journey-route.ts";
+import { shortHash } from "../../core/short-hash.ts";
+import type { RouteTrial } from "../../model/run/route-group.ts";
+import type { Milestone, RouteEntry } from "../../model/run/saved-progress.ts";
+import type { JourneyRoute } from "../trials/journey-route.ts";
+import type { Describe } from "../trials/progress-notes.ts";
 import type { Milestones } from "./milestones.ts";
-import type { Describe } from "./progress-notes.ts";
 
 /**
  * The fields of `RouteFacts` that are not saved in the `facts` of a progress file entry. Some are saved in the entry's

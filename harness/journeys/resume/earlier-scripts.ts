@@ -3,13 +3,13 @@
  * but a saved script lacks its secrets, such as tokens.
  */
 
-import type { ConfirmedTrial } from "../../../model/run/recipe.ts";
-import type { RouteGroup } from "../../../model/run/route-group.ts";
-import type { TrialPlan } from "../../../model/run/trial-plan.ts";
-import type { JourneyRoute } from "../journey-route.ts";
-import { prepare } from "../replay/chosen-trials.ts";
-import { scriptOf } from "../replay/trial-scripts.ts";
-import { earlierWorkOn } from "./earlier-work.ts";
+import type { ConfirmedTrial } from "../../model/run/recipe.ts";
+import type { RouteGroup } from "../../model/run/route-group.ts";
+import type { TrialPlan } from "../../model/run/trial-plan.ts";
+import { earlierWorkOn } from "../trials/earlier-work.ts";
+import type { JourneyRoute } from "../trials/journey-route.ts";
+import { prepare } from "../trials/replay/chosen-trials.ts";
+import { scriptOf } from "../trials/replay/trial-scripts.ts";
 
 /** Rebuilds the requests for the reproduction scripts of earlier runs' failures. Call this after the last trial. */
 export async function prepareScripts(routes: Iterable<JourneyRoute>): Promise<void> {

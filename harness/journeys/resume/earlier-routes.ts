@@ -1,16 +1,16 @@
 /** Reuses the work that earlier runs have finished on the routes of one journey. */
 
-import { joinedLives } from "../../../model/run/key-life.ts";
-import type { ConfirmedTrial } from "../../../model/run/recipe.ts";
-import type { RouteGroup } from "../../../model/run/route-group.ts";
-import type { EarlierRecord, EarlierRoute } from "../../../model/run/saved-progress.ts";
-import type { JourneyContext } from "../../journey-context.ts";
-import type { RouteRun } from "../../play/route-run.ts";
-import { PHASES } from "../columns/list.ts";
-import type { JourneyRoute } from "../journey-route.ts";
-import type { Agenda } from "../schedule/agenda.ts";
-import { failedJobCells, gapInWords, unfinishedCells } from "../schedule/open-cells.ts";
-import { earlierWorkOn } from "./earlier-work.ts";
+import { joinedLives } from "../../model/run/key-life.ts";
+import type { ConfirmedTrial } from "../../model/run/recipe.ts";
+import type { RouteGroup } from "../../model/run/route-group.ts";
+import type { EarlierRecord, EarlierRoute } from "../../model/run/saved-progress.ts";
+import type { JourneyContext } from "../journey-context.ts";
+import type { RouteRun } from "../play/route-run.ts";
+import { PHASES } from "../trials/columns/list.ts";
+import { earlierWorkOn } from "../trials/earlier-work.ts";
+import type { JourneyRoute } from "../trials/journey-route.ts";
+import type { Agenda } from "../trials/schedule/agenda.ts";
+import { failedJobCells, gapInWords, unfinishedCells } from "../trials/schedule/open-cells.ts";
 import { joinedRuns } from "./joined-runs.ts";
 
 export class EarlierRoutes {

@@ -7,12 +7,12 @@
  */
 
 import { hash } from "node:crypto";
-import type { Milestone } from "../../../model/run/saved-progress.ts";
-import type { TrialPlan } from "../../../model/run/trial-plan.ts";
-import { candidateIdOf } from "../../plans/planned-trial.ts";
-import { LATE_WRITE_MS } from "../../play/background/stray-writes.ts";
-import type { RouteRun } from "../../play/route-run.ts";
-import type { ListedPhase } from "../columns/listed-phase.ts";
+import type { Milestone } from "../../model/run/saved-progress.ts";
+import type { TrialPlan } from "../../model/run/trial-plan.ts";
+import { candidateIdOf } from "../plans/planned-trial.ts";
+import { LATE_WRITE_MS } from "../play/background/stray-writes.ts";
+import type { RouteRun } from "../play/route-run.ts";
+import type { ListedPhase } from "../trials/columns/listed-phase.ts";
 
 /**
  * A passed trial is saved only after a control run, which checks that the recorded request still succeeds. To save

@@ -10,17 +10,17 @@
  * 4. joined-runs.ts adds the earlier trials to the route, as if a parallel environment had played them.
  */
 
-import { bugText } from "../../../core/bug.ts";
-import { warn } from "../../../core/warning.ts";
-import type { Event } from "../../../model/run/event.ts";
-import type { ProgressLog, RouteEntry, RouteLessons } from "../../../model/run/saved-progress.ts";
-import { PHASES } from "../columns/list.ts";
-import type { JourneyRoute, Part } from "../journey-route.ts";
-import type { JourneyRun } from "../schedule/journey-run.ts";
+import { bugText } from "../../core/bug.ts";
+import { warn } from "../../core/warning.ts";
+import type { Event } from "../../model/run/event.ts";
+import type { ProgressLog, RouteEntry, RouteLessons } from "../../model/run/saved-progress.ts";
+import { PHASES } from "../trials/columns/list.ts";
+import { earlierWorkOn } from "../trials/earlier-work.ts";
+import type { JourneyRoute, Part } from "../trials/journey-route.ts";
+import type { Describe, ProgressNotes } from "../trials/progress-notes.ts";
+import type { JourneyRun } from "../trials/schedule/journey-run.ts";
 import type { EarlierRoutes } from "./earlier-routes.ts";
-import { earlierWorkOn } from "./earlier-work.ts";
 import { Milestones } from "./milestones.ts";
-import type { Describe, ProgressNotes } from "./progress-notes.ts";
 import { behaviourOf, RouteSaver } from "./route-saver.ts";
 
 /** How often progress is saved. If Idemproof is killed, it loses the trials since the last save. */

@@ -1,16 +1,16 @@
 /** Connects the journeys of a run with its progress file. It does nothing if the run has no such file. */
 
 import { addAbortListener } from "node:events";
-import type { RouteGroup } from "../../../model/run/route-group.ts";
-import type { ProgressLog } from "../../../model/run/saved-progress.ts";
-import { routeEvent } from "../../../model/run/stored-route.ts";
-import type { TrialTraces } from "../../../service/trace/trial-traces.ts";
-import type { JourneyContext } from "../../journey-context.ts";
-import { withQuestionedLines } from "../columns/retry/journey-lines.ts";
-import type { KeyChecks } from "../keys/key-checks.ts";
-import { Agenda } from "../schedule/agenda.ts";
-import type { JourneyRun } from "../schedule/journey-run.ts";
-import { recordOf } from "../schedule/route-record.ts";
+import type { RouteGroup } from "../../model/run/route-group.ts";
+import type { ProgressLog } from "../../model/run/saved-progress.ts";
+import { routeEvent } from "../../model/run/stored-route.ts";
+import type { TrialTraces } from "../../service/trace/trial-traces.ts";
+import type { JourneyContext } from "../journey-context.ts";
+import { withQuestionedLines } from "../trials/columns/retry/journey-lines.ts";
+import type { KeyChecks } from "../trials/keys/key-checks.ts";
+import { Agenda } from "../trials/schedule/agenda.ts";
+import type { JourneyRun } from "../trials/schedule/journey-run.ts";
+import { recordOf } from "../trials/schedule/route-record.ts";
 import { EarlierRoutes } from "./earlier-routes.ts";
 import { withCurrentScripts } from "./earlier-scripts.ts";
 import { JourneyProgress } from "./journey-progress.ts";
