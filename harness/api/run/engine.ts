@@ -12,7 +12,7 @@ import { Journal } from "../../history/journal.ts";
 import { emptyOf, makeLogs, RUN_FILES } from "../../history/report-directory.ts";
 import { TestFailure } from "../../journeys/record/record-test.ts";
 import type { Judgement } from "../../model/judging/judgement.ts";
-import type { Event, StageName } from "../../model/run/event.ts";
+import { type Event, HISTORY_FORMAT, type StageName } from "../../model/run/event.ts";
 import type { Progress } from "../../model/run/progress.ts";
 import type { Resumption } from "../../model/run/saved-progress.ts";
 import type { Scenario } from "../../model/run/scenario.ts";
@@ -183,7 +183,7 @@ async function record(
   const options = fitRun(given, found.fit);
   const notes = [...(given.notes ?? []), ...(progressLog?.notes ?? []), ...found.notes];
   const run = runFactsOf(first, { ...options, seed: options.size.seed, found: { ...found, notes } });
-  journal.record({ type: "run", format: 1, at: first.now(), run });
+  journal.record({ type: "run", format: HISTORY_FORMAT, at: first.now(), run });
   const earlier = progressLog?.earlier;
   const workers =
     given.workers &&

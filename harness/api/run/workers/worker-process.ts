@@ -10,6 +10,7 @@ import { Journal } from "../../../history/journal.ts";
 import { makeLogs } from "../../../history/report-directory.ts";
 import type { RouteWatch } from "../../../journeys/journey-context.ts";
 import { scriptMemoryOf } from "../../../journeys/trials/replay/script-service.ts";
+import { HISTORY_FORMAT } from "../../../model/run/event.ts";
 import type { Progress } from "../../../model/run/progress.ts";
 import type { WorkerMessage } from "../../../model/run/workers.ts";
 import { keepInherited, keepSecret, redacted, secretsOf } from "../../../model/target/secrets.ts";
@@ -70,7 +71,7 @@ async function testShare(order: WorkerOrder, secrets: readonly string[]): Promis
   await makeLogs(join(options.directory, "logs"));
   await using environments = await openEnvironments(target, scenarios, secrets, options);
   const watch = new FailureWatch({ ...order.watch, bail: false }, SILENT);
-  watch.onEvent({ type: "run", format: 1, at: 0, run });
+  watch.onEvent({ type: "run", format: HISTORY_FORMAT, at: 0, run });
   journal = new Journal(order.history, watch.onEvent, devNull);
   journal.listen((event) => {
     // The main process records the start and the end of the journey.
