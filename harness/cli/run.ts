@@ -31,7 +31,6 @@ interface Options extends RunChoices, DirectOptions {
   readonly dryRun?: boolean;
   readonly keep?: boolean;
   readonly json?: boolean;
-  readonly minimize?: boolean;
   readonly open?: boolean;
   readonly timeout?: number;
   readonly updateRoutes?: boolean;
@@ -57,7 +56,6 @@ export function runCommand(): Command {
       upTo(WORKERS_MAX),
     )
     .option("--no-minimise", "do not shrink a failure to its fewest steps, and write no script to reproduce it")
-    .addOption(new Option("--no-minimize").hideHelp())
     .addOption(new Option("--default-target <target>").hideHelp())
     .option("--known <file>", "do not fail for the failures in this known.json or report.json (repeatable)", collect)
     .option("--dry-run", "print the planned requests and faults, and send nothing")
@@ -92,7 +90,7 @@ export async function runAndPrint(
   progress = progressOn(process.stderr),
 ): Promise<void> {
   const { json = false } = options;
-  const minimise = options.minimise && options.minimize ? undefined : false;
+  const minimise = options.minimise ? undefined : false;
   const choices = withKeptOptions(parts, {
     ...options,
     minimise,

@@ -4,7 +4,7 @@ import { describe, expect, test } from "vitest";
 import { parse } from "yaml";
 import { SITUATION_IDS } from "../../model/run/scorecard.ts";
 import { PROJECT } from "../testing/command.ts";
-import { MOVED, pageNames, readPage, SCORECARD, shownIn, stepsOf } from "./manual.ts";
+import { pageNames, readPage, SCORECARD, shownIn, stepsOf } from "./manual.ts";
 
 const MANUAL_WORDS_MAX = 30_000;
 const STARTING_WORDS_MAX = 3_800;
@@ -36,18 +36,6 @@ test.each(pages.filter(({ name }) => name.startsWith("guides/")))("$name is shor
 test("only one page has a section on limits", () => {
   const names = pages.filter(({ markdown }) => /^#+ Limits$/m.test(markdown)).map(({ name }) => name);
   expect(names).toEqual(["reference/limits"]);
-});
-
-test.each([
-  ...MOVED.map((name) => [name, "# Moved"]),
-  ["stores", "## Other stores"],
-  ["reference/stores", "## Other stores"],
-  ["reference/contracts", "`key.placement`"],
-  ["reference/journeys", "## Choose trials"],
-  ["guides/shards", "## Docker and Kubernetes"],
-  ["start/pass", "## Inconclusive runs"],
-])("docs/%s.md, which a release names, still has %s", (name = "", text = "") => {
-  expect(readPage(name).markdown).toContain(text);
 });
 
 test("the page on the scorecard shows a bug and its output for each column", () => {

@@ -17,12 +17,6 @@ const BLOCK = /^(?:<!-- (save|from): (\S+) -->\n\n?)?```(\w*)\n([\s\S]*?)^```/gm
 /** The manual's page about the scorecard. Each example on it gets its own test. Other pages get one test per page. */
 export const SCORECARD = "start/scorecard";
 
-/**
- * Pages of the manual that have moved. Their files remain, because earlier releases print these paths in messages. Each
- * file only links to the new page.
- */
-export const MOVED = ["contracts", "shards", "stores", "tolerances", "reference/shards", "reference/stores"];
-
 export interface Block {
   readonly language: string;
   readonly text: string;
@@ -46,9 +40,9 @@ export interface Shown extends Block {
 
 /** The names of all pages, such as `guides/jobs`. */
 export function pageNames(): readonly string[] {
-  return FOLDERS.flatMap((folder) => readdirSync(join(DOCS, folder)).map((file) => `${folder}/${file}`))
-    .flatMap((path) => (path.endsWith(".md") ? path.slice(0, -".md".length) : []))
-    .filter((name) => !MOVED.includes(name));
+  return FOLDERS.flatMap((folder) => readdirSync(join(DOCS, folder)).map((file) => `${folder}/${file}`)).flatMap(
+    (path) => (path.endsWith(".md") ? path.slice(0, -".md".length) : []),
+  );
 }
 
 export function readPage(name: string): ManualPage {
