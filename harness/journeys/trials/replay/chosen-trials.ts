@@ -1,5 +1,5 @@
 /**
- * Reruns the saved trials of a failure for `idemproof replay` and `again --keep`.
+ * Reruns the saved trials of a failure for `idemproof again`.
  * Requests are matched by name, because ids differ between recordings.
  */
 
@@ -18,11 +18,10 @@ import { prepareBatch } from "../columns/retry/batch-trials.ts";
 import { secondOperationPlans } from "../columns/retry/second-operation.ts";
 import { tryAll } from "../columns/try-plans.ts";
 import { prepareBound } from "../experiments/bounds/bound-trials.ts";
-import { olderUsesOf } from "../experiments/bounds/older-bounds.ts";
 import { prepareSeries } from "../experiments/limits/series.ts";
 import { secondOperationsOf } from "../experiments/requests/siblings.ts";
+import { asOtherUsers } from "../experiments/requests/variants.ts";
 import { prepareRival } from "../experiments/rivals/join-rival.ts";
-import { olderRivalsOf } from "../experiments/rivals/older-rivals.ts";
 import { prepareWalk } from "../experiments/states/join-walk.ts";
 import { type JourneyRoute, join } from "../journey-route.ts";
 import type { JourneyRun } from "../schedule/journey-run.ts";
@@ -53,7 +52,7 @@ export async function playRecipe(
 export async function prepare(route: JourneyRoute, plans: readonly TrialPlan[]): Promise<void> {
   const { all, recorded = all, requests, checkpoints, baselines } = route;
   if (plans.some((plan) => hasKill(plan) || (plan.start && "hasCrashed" in plan.start))) await keepsSessions([route]);
-  const known = [...recorded, ...(await secondOperationsOf(route)), ...olderRivalsOf(route)];
+  const known = [...recorded, ...(await secondOperationsOf(route)), ...asOtherUsers(route.request, all)];
   const named = <One extends { readonly name: string }>(some: readonly One[], name: string): One => {
     const named = some.find((one) => one.name === name);
     if (named === undefined) throw new Failure("usage", `the journey no longer sends ${name}: run all of it again`);
@@ -69,7 +68,6 @@ export async function prepare(route: JourneyRoute, plans: readonly TrialPlan[]):
     else if (plan.bound) {
       await prepareBound(route, plan.bound);
       await answerPlans(route);
-      known.push(...olderUsesOf(route, plan));
     } else if (plan.kind === "variation" || (plan.kind === "repeat" && !start)) await prepareKeyTrials(route, plan);
     if (plan.kind === "variation" && steps.flatMap(membersIn).some((one) => !requests.has(one)))
       await secondOperationPlans(route);

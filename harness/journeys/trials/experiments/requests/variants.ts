@@ -7,10 +7,8 @@ import { keepChangedSecrets, keepSecretsOf } from "../../../../service/recorded-
 import type { FixedRequest } from "../../../play/route-requests.ts";
 import { textOf } from "../../../play/service/renaming.ts";
 import { isCredentialOf } from "../../../record/credential-headers.ts";
-import { isSealed } from "../../../record/identity/signers.ts";
 import type { JourneyRequest } from "../../../record/journey-requests.ts";
 import { withFreshKey } from "../../keys/key-place.ts";
-import { forSameRow } from "./named-rows.ts";
 import { nudged } from "./other-values.ts";
 
 /** Limits how many other users of the test are tried as the second user. */
@@ -65,15 +63,6 @@ export function withNewKey(one: JourneyRequest, number: number): FixedRequest {
     ? String(Number(one.key) + number)
     : nudged(one.key.slice(0, -2)) + digits;
   return withKey(one, number === 1 ? NEW_KEY : `with new key ${number}`, key);
-}
-
-/**
- * Rewrites `other` to act on the row that `one` changes.
- * Undefined unless the two requests address different rows of one table.
- */
-export function aimedAt(one: JourneyRequest, other: JourneyRequest): FixedRequest | undefined {
-  const request = isSealed(other) ? undefined : forSameRow(one, other);
-  return request && copyOf(other, "for the same object", request);
 }
 
 export function withKey(one: JourneyRequest, words: string, key: string): FixedRequest {
