@@ -30,8 +30,7 @@ export function ownCommand(
     | "client"
     | "stutter"
     | "init"
-    | "accept"
-    | "known" = "run",
+    | "accept" = "run",
   caller = currentCaller(),
 ): string {
   if (caller.env["npm_lifecycle_event"] === "start") {

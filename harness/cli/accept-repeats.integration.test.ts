@@ -28,9 +28,12 @@ test("a likely defect leads with its trace, and one command accepts the repeats 
   expect(await exits(3, ...run)).toMatch(
     /redeem runs again.*this sets vouchers.status.*has its effect again.*repair: .*without the work\.\n.*on 2 routes.*accept 2 later/s,
   );
-  expect(await exits(3, "check", "reports/latest", "--accept-repeats")).toContain("not accepted: POST /vouchers");
-  await exits(0, "check", "reports/latest", "--accept-all-repeats");
-  expect(await readFile(join(directory, "smoke.routes.yaml"), "utf8")).toContain("POST /fees: accepted # ask Ann\n");
+  expect(await exits(0, "accept", "all", "later")).toMatch(/^not accepted: POST \/vouchers.* accept 1 later$/m);
+  const saved = await readFile(join(directory, "smoke.routes.yaml"), "utf8");
+  expect(saved).toContain("POST /fees: accepted # ask Ann\n");
+  expect(saved).toContain("POST /deposits: accepted");
+  expect(saved).not.toContain("/vouchers");
+  await exits(0, "accept", "1", "later");
   await exits(0, ...run);
 });
 

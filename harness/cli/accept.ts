@@ -1,26 +1,28 @@
-/** `idemproof accept [numbers...] [answer]`: answers the numbered failures and questions of the last run. */
+/** `idemproof accept [numbers... | all] [answer]`: answers the numbered failures and questions of the last run. */
 
-import { existsSync, statSync } from "node:fs";
-import { join } from "node:path";
+import { existsSync } from "node:fs";
 import { Command } from "commander";
 import { accept, type Change, type Decision } from "../api/accept/accept.ts";
+import { acceptAll } from "../api/accept/all-failures.ts";
 import { ownCommand } from "../api/own-command.ts";
 import { readWholeReport } from "../api/reports/report-file.ts";
+import { LATEST_REPORT, reportAt } from "../api/reports/report-path.ts";
 import { collect } from "../api/terminal/repeatable-options.ts";
 import { escaped } from "../core/escaped.ts";
 import { Failure } from "../core/fail.ts";
 import { truncated } from "../core/truncated.ts";
 import { Dialog } from "../init/dialog.ts";
 import { plainAnswerOf, scopeOf } from "../model/target/route-answer.ts";
-import { type Answer, type NumberedFinding, numberedFindings } from "../report/numbered.ts";
+import { type Answer, acceptCommandOf, type NumberedFinding, numberedFindings } from "../report/numbered.ts";
+import type { Report } from "../report/report.ts";
 import { findingOf } from "../report/reporters/findings.ts";
 import { ROUTE_KEY } from "../target-file/schema/dotted-keys.ts";
-import { LATEST_REPORT } from "./known.ts";
 
 interface Options {
   readonly reason?: string;
   readonly only?: readonly string[];
-  readonly report?: string;
+  readonly report?: readonly string[];
+  readonly output?: string;
 }
 
 /** Printed lines are cut to this length, because the entry of a known failure has several hundred characters. */
@@ -30,37 +32,70 @@ export function acceptCommand(): Command {
   return new Command("accept")
     .argument(
       "[words...]",
-      "the numbers of findings, and then their answer. Without them, it lists the findings, and asks on a terminal",
+      "the numbers of findings, and then their answer. Without them, it lists the findings, and asks on a terminal. `all` accepts every failure, and drops the known ones that are fixed. `all later` accepts every repeat that is no likely defect",
     )
     .option("--reason <text>", "why you accept it, for those who review the change")
     .option("--only <name>", "answer for only this route or table of a question (repeatable)", collect)
-    .option("--report <path>", `the report that has the findings (default: ${LATEST_REPORT})`)
+    .option(
+      "--report <path>",
+      `the report that has the findings; with \`all\`, repeatable (default: ${LATEST_REPORT})`,
+      collect,
+    )
+    .option("--output <file>", "with `all`: update this file of known failures, and leave the target file unchanged")
     .action(acceptFindings);
 }
 
 async function acceptFindings(words: readonly string[], options: Options): Promise<void> {
-  const { report: given = LATEST_REPORT } = options;
-  const path = existsSync(given) && statSync(given).isDirectory() ? join(given, "report.json") : given;
-  if (!existsSync(path))
-    throw new Failure("usage", `${path}: found no such file. Run your target first, or add --report`);
+  const paths = (options.report ?? [LATEST_REPORT]).map(reportAt);
+  const missing = paths.find((path) => !existsSync(path));
+  if (missing !== undefined)
+    throw new Failure("usage", `${missing}: found no such file. Run your target first, or add --report`);
+  const typed = words.join(" ").trim();
+  if (/^all\b/.test(typed) && options.only)
+    throw new Failure("usage", "found --only with `all`, expected it with the number of a question");
+  if (typed === "all" || typed === "all known") return print(await acceptAll(paths, options));
+  const [path = LATEST_REPORT, ...further] = paths;
+  if (further.length > 0 || options.output !== undefined)
+    throw new Failure(
+      "usage",
+      `found ${further.length > 0 ? "a second --report" : "--output"}, expected it only with \`accept all\``,
+    );
   const report = await readWholeReport(path);
   const all = numberedFindings(report);
+  if (typed === "all later") return acceptRepeats(report, path, all, options);
   if (all.length === 0) throw new Failure("usage", `${path}: found no new failure and no question to accept`);
-  const [, numbers = "", word = ""] = /^((?:#?\d+(?:[\s,]+|$))*)(.*)$/s.exec(words.join(" ").trim()) ?? [];
+  const [, numbers = "", word = ""] = /^((?:#?\d+(?:[\s,]+|$))*)(.*)$/s.exec(typed) ?? [];
   using dialog = new Dialog(false);
   const named = [...new Set(numbers.match(/\d+/g))].map((number) => all[Number(number) - 1]);
   if (words.length === 0 && !dialog.isAsking) return print(listOf(all));
   if (named.includes(undefined) || (named.length === 0 && word))
-    throw usage(`found ${words.join(" ")}, expected numbers from this list, and then an answer`, all);
+    throw usage(`found ${typed}, expected numbers from this list, and then an answer`, all);
   const decisions: Decision[] = [];
   for (const finding of named.length > 0 ? named.filter((one) => one !== undefined) : all)
     decisions.push(...(await decisionsOn(finding, word, options, dialog)));
-  const changes = await accept(report, path, decisions);
+  print(resultLines(decisions, await accept(report, path, decisions)));
+}
+
+/** Skips likely defects, such as a voucher that pays out twice. The user must name each by its number. */
+async function acceptRepeats(report: Report, path: string, all: readonly NumberedFinding[], { reason }: Options) {
+  const repeats = all.flatMap((finding) =>
+    finding.allAnswers.filter(({ word }) => word === "later").map((answer) => ({ finding, answer, reason })),
+  );
+  const likely = repeats.filter(({ finding }) => "question" in finding && finding.question.repeat?.likely);
+  const decisions = repeats.filter((one) => !likely.includes(one));
+  const skipped = likely.map(
+    ({ finding, answer }) =>
+      `not accepted: ${answer.subject}, because it is a likely defect. To accept it: ${acceptCommandOf(report, finding.number, "later")}`,
+  );
+  print([...skipped, ...resultLines(decisions, decisions.length > 0 ? await accept(report, path, decisions) : [])]);
+}
+
+function resultLines(decisions: readonly Decision[], changes: readonly Change[]): readonly string[] {
   const answered = new Set(
     decisions.map(({ finding, answer }) => `${finding.number}. ${answer.subject}: ${answer.word}`),
   );
   const last = changes.length > 0 ? "Review and commit the change. The next run uses it." : "No file has changed.";
-  print([...answered, ...changes.flatMap(changeLines), "", last]);
+  return [...answered, ...changes.flatMap(changeLines), "", last];
 }
 
 function print(lines: readonly string[]): void {

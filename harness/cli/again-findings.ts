@@ -1,18 +1,12 @@
 /** The findings of `again --json`. Each keeps the id that its run gave it. */
-import type { OpenFailure } from "../api/failures/open-failures.ts";
 import { readReport } from "../api/reports/report-file.ts";
 import { findingWith } from "../report/reporters/findings.ts";
 import type { ReportedFinding } from "../report/run-summary-schema.ts";
+import type { Listed } from "./again-failures.ts";
 import type { Outcome } from "./again-journeys.ts";
 
-export interface Saved {
-  readonly failure: OpenFailure;
-  /** The report of its run. */
-  readonly path: string;
-}
-
 /** A finding that still fails has the facts of the new run, because its lines may have moved. */
-export async function recheckedFinding(outcome: Outcome, saved?: Saved): Promise<ReportedFinding | undefined> {
+export async function recheckedFinding(outcome: Outcome, saved?: Listed): Promise<ReportedFinding | undefined> {
   const { state: result, lines, finding: now } = outcome;
   const then = saved ? await savedFinding(saved) : now;
   if (then === undefined) return undefined;
@@ -22,7 +16,7 @@ export async function recheckedFinding(outcome: Outcome, saved?: Saved): Promise
   return { ...(now ?? then), id: then.id, state, routes, recheck: { result, details: [...lines] } };
 }
 
-async function savedFinding({ failure, path }: Saved): Promise<ReportedFinding> {
+async function savedFinding({ failure, path }: Listed): Promise<ReportedFinding> {
   const { finding, violation, message, headline = message } = failure;
   // If the report cannot be read, the outcome already says why.
   const report = await readReport(path).catch(() => undefined);

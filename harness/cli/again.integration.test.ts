@@ -85,12 +85,22 @@ test("`again` records once, and tells a defect that has moved from a repair that
     passed: true,
     findings: findings.map(({ id }) => ({ id, state: "fixed" })),
   });
-  expect((await inMode("atomic", "known", "--save")).output).toMatch(/nothing was saved.*found it fixed/s);
+  expect((await inMode("atomic", "accept", "all")).output).toMatch(/nothing was saved.*found it fixed/s);
+}, 300_000);
+
+test("`again` takes the number of a failure in a report, and leaves the open failures as they are", async () => {
+  const inMode = await failedProject();
+  const broken = await inMode("key-last", "again", "reports/latest", "1");
+  expect(broken, broken.output).toMatchObject({ code: 1, recordings: 1 });
+  expect(broken.stdout).toMatch(/^x STILL FAILS .*0 fixed, 1 failed again/ms);
+  const repaired = await inMode("atomic", "again", "reports/latest/report.json", "1");
+  expect([repaired.code, repaired.stdout]).toEqual([0, expect.stringContaining("1 fixed")]);
+  expect(await readFile(join(broken.directory, ".idemproof/failures/tips/open.json"), "utf8")).toMatch(/run.*run/s);
 }, 300_000);
 
 test("a rate limit that disturbs only a known trial is named with its variable, and the gate passes", async () => {
   const inMode = await failedProject();
-  await inMode("key-last", "known", "--save");
+  await inMode("key-last", "accept", "all");
   const { code, output } = await inMode("limited", ...RUN);
   expect(output).toMatch(/^known, but not confirmed: .*own rate limit.*start\.env\.RATE_LIMIT_MS/s);
   expect(code, output).toBe(0);

@@ -4,7 +4,6 @@ import { dirname, join, resolve } from "node:path";
 import { Command } from "commander";
 import { knownFiles, withKnown } from "../api/failures/known-reports.ts";
 import { ownCommand } from "../api/own-command.ts";
-import { acceptRepeats, withAccepted } from "../api/reports/accept-repeats.ts";
 import { readReport } from "../api/reports/report-file.ts";
 import { reportOf } from "../api/reports/run-report.ts";
 import { historyAt, partsBeside, saveStoredWhole, storedWhole } from "../api/stored-parts.ts";
@@ -26,8 +25,6 @@ import { showVerdict } from "./output/verdict.ts";
 
 interface Options {
   readonly known?: readonly string[];
-  readonly acceptRepeats?: boolean;
-  readonly acceptAllRepeats?: boolean;
   readonly json?: boolean;
   readonly reportDir?: string;
 }
@@ -36,14 +33,6 @@ export function checkCommand(): Command {
   return new Command("check")
     .argument("<history>", "a history.ndjson, or a report folder to judge all its histories")
     .option("--known <file>", "also accept the failures in this known.json or report.json (repeatable)", collect)
-    .option(
-      "--accept-repeats",
-      "answer the run's questions about repeated requests: mark those routes as accepted in the snapshot, unless the repeat looks like a defect",
-    )
-    .option(
-      "--accept-all-repeats",
-      "like --accept-repeats, but also accept likely defects, such as a voucher that pays out twice",
-    )
     .option("--json", "print the result as JSON")
     .option("--report-dir <path>", "the report folder (default: none)", folderPath)
     .action(check);
@@ -56,8 +45,7 @@ async function check(given: string, options: Options): Promise<void> {
   const compared = (stored: StoredRun) => withKnownOfTarget(stored, known);
   const progress = progressOn(process.stderr);
   const directory = reportDir === undefined ? null : resolve(reportDir);
-  const read = options.acceptRepeats || options.acceptAllRepeats ? accepting(options, progress.end) : storedRun;
-  const whole = await storedWhole(given, progress, compared, read).finally(progress.end);
+  const whole = await storedWhole(given, progress, compared).finally(progress.end);
   if (whole !== null) {
     const saving = directory === null ? seeSignals() : saveStoredWhole(whole, directory);
     return showVerdict(
@@ -69,7 +57,7 @@ async function check(given: string, options: Options): Promise<void> {
     );
   }
   const path = historyAt(given);
-  const { report: found, judgement } = await read(path, progress).finally(progress.end);
+  const { report: found, judgement } = await storedRun(path, progress).finally(progress.end);
   const report = await compared({ report: found, judgement });
   const notice = (await otherPartsNotice(path)) ?? (directory === null ? await numbersNotice(report, path) : null);
   const saving = directory === null ? seeSignals() : writeReports(report, judgement, directory, path);
@@ -77,21 +65,6 @@ async function check(given: string, options: Options): Promise<void> {
   const exitCode = await saving.then(() => exitCodeOf(resultOf(report)), reportFailure);
   printReport(report, judgement, { json, directory, notice, exitCode });
   process.exitCode = exitCode;
-}
-
-/**
- * Returns a function that loads a stored run for `--accept-repeats`. If that run asked whether a repeated request may
- * take effect twice, the function saves the answer "yes" in the snapshot file, and then judges the run again.
- */
-function accepting({ acceptAllRepeats }: Options, endProgress: () => void): typeof storedRun {
-  return async (path, progress) => {
-    const stored = await storedRun(path, progress);
-    const { groups, lines } = await acceptRepeats(stored, acceptAllRepeats ? "all" : "plain");
-    endProgress();
-    const none = `the run of ${stored.report.target} asks about no repeat, so nothing was accepted`;
-    for (const line of lines.length > 0 ? lines : [none]) process.stderr.write(`${escaped(line)}\n`);
-    return groups.length === 0 ? stored : storedRun(path, {}, (history) => withAccepted(history, groups));
-  };
 }
 
 async function withKnownOfTarget({ report, judgement }: StoredRun, paths: Options["known"]): Promise<Report> {

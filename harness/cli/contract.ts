@@ -1,8 +1,8 @@
 /** `idemproof contract`: writes the page that clients of an API need to retry correctly. */
 import { existsSync } from "node:fs";
-import { join } from "node:path";
 import { Command } from "commander";
 import { readReport } from "../api/reports/report-file.ts";
+import { LATEST_REPORT, reportAt } from "../api/reports/report-path.ts";
 import { chosenTarget } from "../api/target/chosen-target.ts";
 import { checkHasKeys } from "../api/target/part-scenarios.ts";
 import { clientGuide } from "../clients/report/client-guide.ts";
@@ -17,17 +17,14 @@ interface Options {
   readonly report?: string;
 }
 
-const LAST_REPORT = join("reports", "latest", "report.json");
-
 export function contractCommand(): Command {
   return new Command("contract")
     .argument("[target]", TARGET_HELP)
-    .option("--markdown", "print Markdown, which is the only format")
     .option(
       "--report <path>",
-      `a run's report.json or folder; the guide marks the promises that this run verified (default: ${LAST_REPORT})`,
+      `a run's report.json or folder; the guide marks the promises that this run verified (default: ${LATEST_REPORT})`,
     )
-    .action(async (path: string | undefined, { report = LAST_REPORT }: Options) => {
+    .action(async (path: string | undefined, { report = LATEST_REPORT }: Options) => {
       const target = await chosenTarget(path);
       checkHasKeys(target, "contract");
       process.stdout.write(withoutEnvironment(clientGuide(target.file, target.contract, await runOf(target, report))));
@@ -38,7 +35,7 @@ export function contractCommand(): Command {
  * The report of a run that matches the current target file. If there is none, prints why to stderr and returns null.
  */
 async function runOf(target: DescribedTarget, given: string): Promise<Report | null> {
-  const path = existsSync(join(given, "report.json")) ? join(given, "report.json") : given;
+  const path = reportAt(given);
   const without = (why: string): null => {
     console.error(
       `idemproof: no statement is marked as verified: ${why}. Run the service first, or name its report with --report`,
@@ -52,7 +49,7 @@ async function runOf(target: DescribedTarget, given: string): Promise<Report | n
       ? report
       : without(`the target file has changed since ${path}`);
   } catch (error) {
-    if (given !== LAST_REPORT || !(error instanceof Failure)) throw error;
+    if (given !== LATEST_REPORT || !(error instanceof Failure)) throw error;
     return without(existsSync(path) ? error.message : `there is no ${path}`);
   }
 }

@@ -31,12 +31,13 @@ test("explore finds a race in an early interleaving, repeats it, and replay runs
   expect(violation).toMatchObject({ invariant: "at-most-one-effect", order: { again: { times: 10, failed: 10 } } });
 
   const replayed = await idemproof([
-    "replay",
+    "again",
     join(folder, "report.json"),
     violation?.id ?? "",
-    ...["--times", "3", "--json", "--report-dir", join(directory, "replay")],
+    ...["--times", "3", "--report-dir", join(directory, "replay")],
   ]);
-  expect(JSON.parse(replayed.stdout)).toMatchObject({ played: "order", times: 3, failed: 3 });
+  expect(replayed.stderr).toContain("each repeat runs the same interleaving");
+  expect(replayed.stdout).toContain("failed again in 3 of 3");
 }, 200_000);
 
 test("explore passes a correct service, and says what is left when its time is over", async () => {

@@ -20,7 +20,7 @@ test("fuzz shrinks a failure to numbered steps, which check and replay show agai
   expect((await idemproof(["check", join(folder, "history.ndjson")])).code).toBe(1);
   const report = join(folder, "report.json");
   const replayed = await idemproof([
-    "replay",
+    "again",
     report,
     "acknowledged-effect-exists.1",
     "--times",

@@ -109,7 +109,7 @@ test("a later pass never hides an earlier failure, and --known of the shards sti
   expect(violation?.repeat).toMatch(/--seed 7 --only retry-after-answer$/);
   expect(violation?.replay).toContain(`reports/merged/report.json ${violation?.id}`);
   api.isBroken = true;
-  expect((await command("replay", "reports/merged/report.json", violation?.id ?? "", "--times", "1")).code).toBe(1);
+  expect((await command("again", "reports/merged/report.json", violation?.id ?? "", "--times", "1")).code).toBe(1);
 
   await rm(join(directory, "second/history.ndjson"));
   expect(await merged("second")).toMatchObject({

@@ -22,9 +22,9 @@ test("`again` replays a failure that 9567da2 kept", async () => {
   expect(code).toBe(1);
 });
 
-test("`replay` repeats an interleaving from a report of 9567da2", async () => {
+test("`again` repeats an interleaving from a report of 9567da2", async () => {
   const args = [join(KEPT, "interleavings", "report.json"), "at-most-one-effect.1", "--times", "1"];
-  const { stdout, stderr } = await idemproof(["replay", ...args], { directory });
+  const { stdout, stderr } = await idemproof(["again", ...args], { directory });
   expect(stdout, stderr).toContain("failed again in 1 of 1");
 });
 
@@ -38,11 +38,10 @@ test.each([
   expect(code).toBe(0);
 });
 
-test("a violation in a report of the first release is replayed", async () => {
+test("`again` says that a failure of the first release needs a new run", async () => {
   const report = join(FIXTURES, "format-1", "fail", "report.json");
-  const args = ["at-most-one-effect.1", "--times", "1", "--report-dir", join(directory, "first")];
-  const { stdout, stderr } = await idemproof(["replay", report, ...args]);
-  expect(stdout, stderr).toMatch(/^failed again in [01] of 1$/m);
+  const { code, stderr } = await idemproof(["again", report, "at-most-one-effect.1"]);
+  expect([code, stderr]).toEqual([2, expect.stringMatching(/This failure needs a new run:\n.* run /)]);
 });
 
 test.each(["e88784bf", "e3d817d5"])(

@@ -1,4 +1,4 @@
-/** Runs a recorded violation several times, for `replay` and `again`. */
+/** Runs a recorded violation several times, for `again`. */
 
 import { resolve } from "node:path";
 import { hasOtherStatements, runInterleavingAgain, whyNotRun } from "../api/explore/interleaving-again.ts";
@@ -33,7 +33,7 @@ export async function repeatsOf(
   replay: RecordedViolation,
   options: Repeating,
   signal: AbortSignal,
-  said: (repeat: Repeat, number: number) => void = () => {},
+  said: (repeat: Repeat, number: number) => void,
 ): Promise<readonly Repeat[]> {
   const repeats: Repeat[] = [];
   const add = (repeat: Repeat): void => {

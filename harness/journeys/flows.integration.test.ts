@@ -32,7 +32,7 @@ test("flows that trust their early step fail, also in a replay, and shorter-flow
   expect(stdout).toContain("journeys.smoke.staleRead.POST /courses/:id/enrol: refused");
   const { id = "", advice } = violations.find(({ message }) => message.includes("coupons.uses set to 499")) ?? {};
   expect(advice?.id).toBe("decide-in-writing-request");
-  const replay = await idemproof(["replay", "reports/latest/report.json", id, "--times", "1"], { directory });
+  const replay = await idemproof(["again", "reports/latest/report.json", id, "--times", "1"], { directory });
   expect(replay.code, replay.stdout + replay.stderr).toBe(1);
 });
 

@@ -81,7 +81,7 @@ test("races fail for a distant limit, for two jobs, and for two objects", async 
     const { id = "", advice } = violations.find(({ message }) => words.test(message)) ?? {};
     expect(advice?.id, `${words} in ${output}`).toBe("guard-the-write");
     if (words !== causes[0]) continue;
-    const replay = await idemproof(["replay", "out/report.json", id, "--times", "1"], { directory });
+    const replay = await idemproof(["again", "out/report.json", id, "--times", "1"], { directory });
     expect(replay.code, replay.stdout + replay.stderr).toBe(1);
   }
 }, 600_000);

@@ -41,14 +41,14 @@ test("shards with --since merge to the changed routes, and keep other known fail
 
   writeFiles(directory, { "README.md": "A depot" });
   expect(await merged("reports/text")).toMatch(/^SKIP .*no service was started/m);
-  expect(await output(0, "known", "--save", "reports/merged/report.json")).toContain("nothing was saved");
+  expect(await output(0, "accept", "all", "--report", "reports/merged/report.json")).toContain("nothing was saved");
   expect(await output(3, "merge", "reports/text/1")).toContain("shard 2/2 is missing");
 
   writeFiles(directory, { "server.mjs": String(depot.files["server.mjs"]).replace("stock + 2", "stock + 3") });
   const ofCode = await merged("reports/code");
   expect(ofCode).toMatch(/selected POST \/orders\/:id\/cancel.*^PASS +1 route/ms);
   expect(ofCode).not.toContain("fixed");
-  await output(0, "known", "--save", "reports/merged/report.json");
+  await output(0, "accept", "all", "--report", "reports/merged/report.json");
   expect(JSON.parse(await readFile(join(directory, "known.json"), "utf8")).failures).toEqual([KNOWN]);
 
   expect(await output(3, "merge", "reports/code/1", "reports/text/2")).toContain(

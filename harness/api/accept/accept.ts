@@ -11,14 +11,13 @@ import type { Report } from "../../report/report.ts";
 import { keysIn, withComment, withSetting } from "../../target-file/edit-setting.ts";
 import { newMistakeIn } from "../../target-file/target-file.ts";
 import { knownPathsOf } from "../failures/known-reports.ts";
-import { KNOWN_FILE, KNOWN_KEY_COMMENT } from "../failures/save-known.ts";
-import { readSnapshot, snapshotPathOf } from "../reports/accept-repeats.ts";
 import { decoded } from "../reports/report-file.ts";
 import { routeGroupsOf } from "../reports/save-snapshots.ts";
 import { shownPath } from "../reports/shown-path.ts";
 import { storedRun } from "../stored-run.ts";
 import { type FoundTarget, targetOfReport } from "../target/target-of-report.ts";
-import { remainingFailures, withKnownFailure } from "./known-failure.ts";
+import { KNOWN_FILE, KNOWN_KEY_COMMENT, remainingFailures, withKnownFailure } from "./known-failure.ts";
+import { readSnapshot, snapshotPathOf } from "./snapshot-file.ts";
 import { withTodaysBehaviour } from "./todays-behaviour.ts";
 
 export interface Decision {

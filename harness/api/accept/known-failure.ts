@@ -1,4 +1,4 @@
-/** Adds one failure to a file of known failures. Unlike `known --save`, it accepts nothing else of the run. */
+/** Adds one failure to a file of known failures. Unlike `accept all`, it accepts nothing else of the run. */
 
 import { withCommentsOf } from "../../core/json-comments.ts";
 import { knownFileOf } from "../../report/known.ts";
@@ -8,6 +8,9 @@ import type { Report } from "../../report/report.ts";
 import { type ToldCause, toldCauses } from "../../report/reporters/failures/told-causes.ts";
 import { hasAny } from "../../report/without-withheld.ts";
 import { knownIn } from "../reports/report-file.ts";
+
+export const KNOWN_FILE = "known.json";
+export const KNOWN_KEY_COMMENT = "accepted failures; only new ones fail a run";
 
 /** `text` is the content of the file at `path`, if any. `note` comes first in each entry, so reviewers see it. */
 export function withKnownFailure(

@@ -33,7 +33,7 @@ export async function knownFiles(
   if (missing !== undefined)
     throw new Failure(
       "usage",
-      `${missing}: found no such file, expected the failures that \`known\` in the target file names. Restore the file. Or remove that key, run again, and save the failures with \`${ownCommand("known")} --save\``,
+      `${missing}: found no such file, expected the failures that \`known\` in the target file names. Restore the file. Or remove that key, run again, and save the failures with \`${ownCommand("accept")} all\``,
     );
   const earlier = await Promise.all([...ofTarget, ...(paths ?? [])].map(readKnown));
   return earlier.length === 0 ? undefined : earlier.map((one) => ("verdict" in one ? knownFileOf([one]) : one));

@@ -2,7 +2,6 @@
  * Loads the input of a replay: a violation from a report, with the scenario, the target, and the settings of its run.
  */
 
-import { dirname, join } from "node:path";
 import { Failure } from "../../core/fail.ts";
 import { trialIn } from "../../model/run/recipe.ts";
 import { isDescribedAsIn, type ReplaySettings } from "../../model/run/replay-settings.ts";
@@ -11,7 +10,6 @@ import type { TrialPlan } from "../../model/run/trial-plan.ts";
 import type { DescribedTarget } from "../../model/target/target.ts";
 import { invariants } from "../../operations/judge/invariants/list.ts";
 import { batchScenario } from "../../operations/plan/sequence-batch.ts";
-import { splitId } from "../../report/parts/report-parts.ts";
 import type { Report, ReportedViolation } from "../../report/report.ts";
 import { version } from "../package.ts";
 import { readReport, violationIn } from "../reports/report-file.ts";
@@ -42,14 +40,8 @@ export interface GroupRecipe {
   readonly words: readonly string[];
 }
 
-/**
- * Loads the violation with the id `named` from the report at `given`. Throws a `usage` failure if this version cannot
- * replay it.
- */
-export async function recordedViolation(given: string, named: string, again: GivenAgain): Promise<RecordedViolation> {
-  // The id may have a folder as a prefix. The HTML report adds one if the run has several parts.
-  const [folder, id] = splitId(named);
-  const path = folder === "" ? given : join(dirname(given), folder, "report.json");
+/** Loads the violation with this id from the report at `path`. Throws a `usage` failure if this version cannot replay it. */
+export async function recordedViolation(path: string, id: string, again: GivenAgain): Promise<RecordedViolation> {
   const report = await readReport(path);
   const violation = violationIn(report, path, id);
   const { recipe } = report;
@@ -70,7 +62,8 @@ export async function recordedViolation(given: string, named: string, again: Giv
     throw new Failure("usage", `${path}: idemproof ${version} has no ${what}; the report is from ${report.version}`);
   }
   const target = await targetAgain(recipe.source, again);
-  const notes = [...versionNotes(report), ...changeNotes(recipe, target, violation)];
+  checkIsUnchanged(report, recipe, target, violation);
+  const notes = versionNotes(report);
   if (violation.isOfJourney) {
     const all = await chosenScenarios(
       { only: [scenario.id] },
@@ -99,30 +92,23 @@ function versionNotes(report: Report): readonly string[] {
   return [`the report is from idemproof ${report.version}, this is ${version}: the requests may differ`];
 }
 
-/**
- * Throws if the target has changed since the run, because the replay would then mislead. For a report of the first
- * release, returns a warning instead.
- */
-function changeNotes(
+/** Throws if the target has changed since the run, because the replay would then mislead. */
+function checkIsUnchanged(
+  report: Report,
   recipe: ReplaySettings,
   target: DescribedTarget,
   { repeat, route, isOfJourney }: ReportedViolation,
-): readonly string[] {
+): void {
   // A journey is recorded anew, and the seed does not make its requests. So the user may paste answers meanwhile.
-  if (isDescribedAsIn(recipe, target) || (target.file.journeys && (route || isOfJourney))) return [];
-  const { source, digestCovers } = recipe;
-  const file = source.kind === "file" ? `the target file ${source.path ?? "of the reference"}` : null;
-  // Only warns for a report of the first release. Its hash included defaults, so a newly added default looks like a
-  // change.
-  if (digestCovers === undefined) {
-    return [
-      `${file ?? "the service"} has changed since the run, or this version reads it differently: the requests may differ`,
-    ];
-  }
+  if (isDescribedAsIn(recipe, target) || (target.file.journeys && (route || isOfJourney))) return;
+  const { source } = recipe;
   const [what, remedy] =
-    file === null ? ["what --url, --body, and --header describe", "Give them as in the run"] : [file, "Restore it"];
-  throw new Failure(
-    "usage",
-    `${what} has changed since the run, so the same seed would send other requests. ${remedy}, or run the scenario against the service as it is now:\n  ${repeat}`,
-  );
+    source.kind === "file"
+      ? [`the target file ${source.path ?? "of the reference"}`, "Restore it"]
+      : ["what --url, --body, and --header describe", "Give them as in the run"];
+  const problem =
+    report.version === version
+      ? `so the same seed would send other requests. ${remedy}, or run the scenario against the service as it is now`
+      : `or idemproof ${report.version} read it differently. This failure needs a new run`;
+  throw new Failure("usage", `${what} has changed since the run, ${problem}:\n  ${repeat}`);
 }

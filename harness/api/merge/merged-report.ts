@@ -14,7 +14,7 @@ import type { JudgedStart } from "./judged-start.ts";
 type ReportedScenario = Report["scenarios"][number];
 
 /**
- * Adds the repeat and replay commands to each violation. `replay` must read the merged report, because violations get
+ * Adds the repeat and replay commands to each violation. `again` must read the merged report, because violations get
  * new ids there.
  */
 export function withViolationsOfShards(
@@ -45,7 +45,7 @@ export function withViolationsOfShards(
 function replayCommand({ source }: NonNullable<Report["recipe"]>, directory: string): string {
   const report = shownPath(join(directory, "report.json"));
   const words = [...(source.kind === "direct" ? headerArguments(source) : []), report];
-  return [ownCommand("replay"), ...words.map(shellWord)].join(" ");
+  return [ownCommand("again"), ...words.map(shellWord)].join(" ");
 }
 
 function isSameOrder(one: NonNullable<ReportedViolation["order"]>, other: ReportedViolation["order"]): boolean {

@@ -14,7 +14,7 @@ function event(status: string, created: number) {
   return { webhook: "POST /overwrite/hook", id: "/id", body };
 }
 
-test("a failure of a group gets a recipe, a control, and a trace, and `replay` plays that recipe", async () => {
+test("a failure of a group gets a recipe, a control, and a trace, and `again` plays that recipe", async () => {
   const directory = await mkdtemp(join(tmpdir(), "idemproof-recipe-"));
   onTestFinished(() => rm(directory, { recursive: true, force: true }));
   const target = await writeTargetFolder(join(directory, "target"), {
@@ -34,6 +34,7 @@ test("a failure of a group gets a recipe, a control, and a trace, and `replay` p
     "the last write to plans, which is wrong at the end",
   ]);
 
-  const replay = await idemproof(["replay", "found/report.json", violation, "--times", "1", "--json"], { directory });
-  expect(JSON.parse(replay.stdout)).toMatchObject({ played: "recipe", failed: 1 });
+  const replay = await idemproof(["again", "found/report.json", violation, "--times", "1"], { directory });
+  expect(replay.stderr).toContain("each repeat runs the recipe");
+  expect(replay.stdout).toContain("failed again in 1 of 1");
 });

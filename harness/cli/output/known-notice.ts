@@ -27,7 +27,7 @@ export function knownNotice({ source, target }: TargetPart, { parts, report }: W
   return command ? `to let a failure pass for now, accept its number: ${command}` : null;
 }
 
-/** The `again` command, if a journey has a new failure. Failures of operations show a `replay` command instead. */
+/** The `again` command, if a journey has a new failure. Failures of operations each show their own. */
 export function againCommandOf({ report }: WholeRun): string | undefined {
   const isKept = report.recipe !== null && failingCauses(report).some(({ lead, target }) => lead.route && target);
   return isKept && !report.shard ? ownCommand("again") : undefined;

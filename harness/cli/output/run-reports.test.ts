@@ -39,9 +39,8 @@ test("a pass shows each route and its report, and --verbose has the lists and th
 test("a failure starts with the headline of report.html, and passes in every format once it is known", async () => {
   const [, headline] = /^✗ (.*?)(?: {2}\[1\])?\n/.exec((await check("fail")).stdout) ?? [];
   expect(await written("report.html")).toContain(`>${headline}</h1>`);
-  const short = (await command("known", "out/report.json")).stdout;
-  expect(short.split("\n").length).toBeLessThan(20);
-  await writeFile(join(directory, "known.json"), short);
+  await command("accept", "all", "--report", "out", "--output", "known.json");
+  expect((await readFile(join(directory, "known.json"), "utf8")).split("\n").length).toBeLessThan(20);
   const { code, stdout } = await check("fail", "--known", "known.json");
   expect(code).toBe(0);
   expect(stdout).toContain(`! ${headline} (known)`);
@@ -54,7 +53,7 @@ test("a failure starts with the headline of report.html, and passes in every for
 test("a misspelt field in a short known file is an error, because it would accept too much", async () => {
   const failures = [{ invariant: "at-most-one-effect", operaton: "refund", scenarios: [] }];
   await writeFile(join(directory, "wrong.json"), JSON.stringify({ format: 1, failures }));
-  const { code, stderr } = await command("known", "wrong.json");
+  const { code, stderr } = await check("fail", "--known", "wrong.json");
   expect(code).toBe(2);
   expect(stderr).toMatch(/wrong\.json:1:\d+: failures\.0\.operaton: .*did you mean operation/);
 });

@@ -97,9 +97,9 @@ export async function casesIn(folder: string, main: string): Promise<readonly Ca
     { name: "zoo", args: ["zoo", "--quick", "--target", "check-then-act"], moments: [at("", 12_000)] },
     { name: "matrix", args: ["matrix", queue], moments: [at("", 8_000)] },
     {
-      name: "replay",
-      args: ["replay", "failed/report.json", "at-most-one-effect.1", "--times", "500"],
-      moments: [at("replay of", 5_000)],
+      name: "again with a report",
+      args: ["again", "failed/report.json", "at-most-one-effect.1", "--times", "500"],
+      moments: [at("each repeat runs", 5_000)],
       prepare: failed,
     },
     { name: "again", args: ["again"], moments: [at("", 3_000)], prepare: failed },

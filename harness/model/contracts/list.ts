@@ -1,9 +1,4 @@
-/**
- * Every published contract that Idemproof knows.
- *
- * Change a profile only if it is wrong. Reports of the first release contain a hash of the whole contract, including
- * its texts, so replaying them prints a warning after any change.
- */
+/** Every published contract that Idemproof knows. */
 import type { Contract } from "../target/contract.ts";
 import { adyen } from "./adyen.ts";
 import { alpacaBroker } from "./alpaca-broker.ts";

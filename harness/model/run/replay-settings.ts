@@ -1,6 +1,6 @@
 /**
  * The settings that a replay needs to get the same plans from the seed: the target, the size, and the timeout. The run
- * stores them in its report, where `idemproof replay` reads them. Credentials are not stored, so the user must pass
+ * stores them in its report, where `idemproof again` reads them. Credentials are not stored, so the user must pass
  * them again.
  */
 
@@ -93,8 +93,7 @@ export function digestOf({ file, written }: DescribedTarget): string {
 }
 
 /** Whether the target's description is unchanged since the recorded run. */
-export function isDescribedAsIn({ digest, digestCovers }: ReplaySettings, target: DescribedTarget): boolean {
-  if (digestCovers === undefined) return digest === digestWithDefaults(target);
+export function isDescribedAsIn({ digest }: ReplaySettings, target: DescribedTarget): boolean {
   return digest === digestOf(target) || digest === digestOf(withoutLevels(target));
 }
 
@@ -103,11 +102,6 @@ function withoutLevels(target: DescribedTarget): DescribedTarget {
   const { contract } = target.written;
   if (typeof contract !== "object") return target;
   return { ...target, written: { ...target.written, contract: { ...contract, levels: undefined } } };
-}
-
-/** The digest of the first release, which includes defaults. Any key with a default that was added later changes it. */
-function digestWithDefaults({ file, contract }: Target): string {
-  return hashOf({ ...file, name: "", urls: amountOf(file.urls) ?? 0, contract }, file);
 }
 
 /** Replaces a list of URLs by its length. Plans depend on the number of replicas, not on their addresses. */

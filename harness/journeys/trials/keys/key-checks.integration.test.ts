@@ -89,7 +89,7 @@ test("each route that breaks a promise fails by the check that an operation woul
 
   const missing = report.invariants.find(({ id }) => id === "missing-key-is-rejected")?.violations[0];
   expect(missing).toMatchObject({ operation: "POST /missing", scenario: "missing-key" });
-  const replay = await idemproof(["replay", "reports/latest/report.json", missing?.id ?? ""], { directory });
+  const replay = await idemproof(["again", "reports/latest", missing?.id ?? "", "--times", "1"], { directory });
   expect(replay.stdout).toContain("failed again in 1 of 1");
 }, 240_000);
 

@@ -82,7 +82,7 @@ test("a failed repeat selects an unchanged route, also with --bail, but not if t
       code: 1,
       stdout: expect.stringContaining("selected POST /fees: its repeat fails"),
     });
-  await command("known", "--save");
+  await command("accept", "all");
   commit();
   changeTips(8);
   const { code, stdout } = await run(...REPEATS);

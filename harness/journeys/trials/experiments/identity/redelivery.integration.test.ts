@@ -49,7 +49,7 @@ test("a marked retry fails if it is dropped or runs again, also in a replay", as
     "POST /hooks/line": "identify-event-by-id",
   });
   const { id = "" } = violations.find(({ route }) => route?.name === "POST /hooks/slack") ?? {};
-  const replay = await idemproof(["replay", "reports/latest/report.json", id, "--times", "1"], { directory });
+  const replay = await idemproof(["again", "reports/latest/report.json", id, "--times", "1"], { directory });
   expect(replay.code, replay.stdout + replay.stderr).toBe(1);
 });
 

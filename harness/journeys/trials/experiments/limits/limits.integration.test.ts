@@ -75,7 +75,7 @@ test("one customer gets past a count of rows, and past a cap behind a balance, a
   const { output, idsOf, directory, violations } = await run("", OF_SERIES, "race");
   for (const state of STATES_OF_SERIES) expect(idsOf("failed"), output).toContain(state);
   const { id = "" } = violations.find(({ message }) => message.includes("rows in projects")) ?? {};
-  const replay = await idemproof(["replay", "reports/latest/report.json", id, "--times", "1"], { directory });
+  const replay = await idemproof(["again", "reports/latest/report.json", id, "--times", "1"], { directory });
   expect(replay.code, replay.stdout + replay.stderr).toBe(1);
 });
 

@@ -43,7 +43,7 @@ test("a test with one customer fails for a large stock, and a replay builds the 
   expect(code, output).toBe(1);
   expect(output).toContain("POST /checkout as a new user with products.stock set to 2");
   expect(output).toContain("products.stock is -2, not 0");
-  const replay = await idemproof(["replay", "reports/latest/report.json", violations[0]?.id ?? "", "--times", "1"], {
+  const replay = await idemproof(["again", "reports/latest/report.json", violations[0]?.id ?? "", "--times", "1"], {
     directory,
   });
   expect(replay.code, replay.stdout + replay.stderr).toBe(1);

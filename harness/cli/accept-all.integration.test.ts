@@ -1,4 +1,4 @@
-import { readFile, rm } from "node:fs/promises";
+import { readFile, rm, writeFile } from "node:fs/promises";
 import { createRequire } from "node:module";
 import { join } from "node:path";
 import { expect, test } from "vitest";
@@ -36,7 +36,7 @@ journeys:
   smoke: { command: node smoke.mjs }
 `;
 
-test("after `known --save`, the same failure passes, and another one with the same harm fails", async () => {
+test("after `accept all`, the same failure passes, and another one with the same harm fails", async () => {
   const directory = await temporaryFiles({ "server.cjs": SERVER, "smoke.mjs": SMOKE, "target.yaml": TARGET });
   const command = (...args: string[]) => idemproof(args, { directory });
   const run = (COMPARES: string, ...more: string[]) =>
@@ -44,7 +44,7 @@ test("after `known --save`, the same failure passes, and another one with the sa
 
   const first = await run("waiter");
   expect(first.stdout, first.stderr).toMatch(/^to let a failure pass for now.* accept 1 known$/m);
-  expect((await command("known", "--save")).stdout).toContain("POST /tips with its key with another amount");
+  expect((await command("accept", "all")).stdout).toContain("POST /tips with its key with another amount");
   expect(await readFile(join(directory, "target.yaml"), "utf8")).toContain(`${TARGET}known: known.json`);
   const accepted = await command("check", "reports/latest");
   expect([accepted.code, accepted.stdout]).toEqual([0, expect.stringContaining(": 1 known to fail")]);
@@ -52,6 +52,12 @@ test("after `known --save`, the same failure passes, and another one with the sa
   const worse = await run("none", "--bail");
   expect([worse.code, worse.stdout]).toEqual([1, expect.stringMatching(/^new: .* another waiter/m)]);
   expect(worse.stdout).not.toMatch(/^new: .* another amount|accept 1 known/m);
+
+  const known = () => readFile(join(directory, "known.json"), "utf8");
+  await writeFile(join(directory, "known.json"), `// ask Ann\n${await known()}`);
+  expect((await run("waiter,amount")).stdout).toContain("run `idemproof accept all`");
+  expect((await command("accept", "all")).stdout).toMatch(/^removed, because it is fixed: .* another amount/m);
+  expect(await known()).toMatch(/^\/\/ ask Ann\n.*"failures": \[\]/s);
 
   await rm(join(directory, "known.json"));
   expect(await run("waiter")).toMatchObject({ code: 2, stderr: expect.stringContaining("Restore the file") });

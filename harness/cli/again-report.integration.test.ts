@@ -31,7 +31,7 @@ async function reportAt(file: string): Promise<Report> {
 }
 
 function replay(args: readonly string[]): Promise<Ran> {
-  return idemproof(["replay", ...args, "--report-dir", join(directory, "replay")]);
+  return idemproof(["again", ...args, "--report-dir", join(directory, "replay")]);
 }
 
 /** The report of the run with some changes. */
@@ -45,9 +45,9 @@ test("a violation of check-then-act shows again, with the plans of the run, and 
   const { code, stdout, stderr } = await replay([path, ID, "--times", "2"]);
   expect(stderr).toContain("\nrepeat 2 of 2: starting PostgreSQL\n");
   expect(stderr).toContain("[1/1] repeat 2 of 2: ");
-  expect(stdout).toContain("runs the whole scenario duplicates-at-once");
-  expect(stdout).toContain("seed 7, 3 rounds");
-  expect(stdout.trimEnd().split("\n").at(-1)).toMatch(/^failed again in [12] of 2$/);
+  expect(stderr).toContain("runs the whole scenario duplicates-at-once");
+  expect(stderr).toContain("seed 7, 3 rounds");
+  expect(stdout).toMatch(/: failed again in [12] of 2$/m);
   expect(code).toBe(1);
   const again = await reportAt(join(directory, "replay", "2", "report.json"));
   expect(again).toMatchObject({ seed: 7, recipe: { size: report.recipe?.size, digest: report.recipe?.digest } });
@@ -71,30 +71,23 @@ test("a replay against a repaired target passes", async () => {
     "--json",
   ]);
   expect(JSON.parse(stdout)).toMatchObject({
-    violation: ID,
-    scenario: "duplicates-at-once",
-    seed: 7,
-    verdict: "pass",
-    times: 1,
-    failed: 0,
-    held: 1,
-    repeats: [{ result: "held" }],
+    passed: true,
+    findings: [{ state: "fixed", recheck: { details: [expect.stringContaining(`${ID}: failed again in 0 of 1`)] } }],
   });
   expect(code).toBe(0);
 });
 
 test("an interrupted replay says how many repeats it ran", async () => {
   const main = join(import.meta.dirname, "main.js");
-  const args = [main, "replay", path, ID, "--report-dir", join(directory, "interrupted")];
-  const child = spawn(process.execPath, args, { cwd: PROJECT, stdio: ["ignore", "pipe", "ignore"] });
-  let stdout = "";
-  child.stdout.setEncoding("utf8").on("data", (text: string) => {
-    if (!stdout.includes("  1/10") && (stdout + text).includes("  1/10")) child.kill("SIGINT");
-    stdout += text;
+  const args = [main, "again", path, ID, "--times", "10", "--report-dir", join(directory, "interrupted")];
+  const child = spawn(process.execPath, args, { cwd: PROJECT, stdio: ["ignore", "ignore", "pipe"] });
+  let stderr = "";
+  child.stderr.setEncoding("utf8").on("data", (text: string) => {
+    if (!stderr.includes("  1/10") && (stderr + text).includes("  1/10")) child.kill("SIGINT");
+    stderr += text;
   });
   const [code] = (await once(child, "close")) as [number | null];
-  expect(stdout).toContain("interrupted after 1 of 10");
-  expect(stdout.trimEnd().split("\n").at(-1)).toMatch(/^failed again in [01] of 1$/);
+  expect(stderr).toMatch(/^interrupted after 1 of 10\. .*: failed again in [01] of 1$/m);
   expect(code).toBe(130);
 });
 
@@ -104,6 +97,11 @@ describe("is a usage error in plain words:", () => {
     expect(stderr).toContain("found no violation invented.1, expected one of");
     expect(stderr).toContain(`${ID}  in duplicates-at-once`);
     expect(code).toBe(2);
+  });
+
+  test.each([[["9"]], [[]]])("the numbers %j, with a list of the failures", async (words) => {
+    const { code, stderr } = await replay([path, ...words]);
+    expect([code, stderr]).toEqual([2, expect.stringMatching(/expected one of these\n *1\. /)]);
   });
 
   test.each<[string, () => Promise<string>, string]>([
@@ -148,35 +146,44 @@ describe("is a usage error in plain words:", () => {
   }
 });
 
-test("a run with --url is replayed with its headers given again, and no file contains them", async () => {
+test("a run with --url is replayed with its headers given again, no file contains them, and its failures can be accepted", async () => {
   const secret = "alice-secret-1999";
-  let created = 0;
+  const hosts: unknown[] = [];
   const server = createServer((request, response) => {
     request.resume().on("end", () => {
       const isAlice = request.headers.authorization === `Bearer ${secret}`;
       response.writeHead(isAlice ? 201 : 401, { "content-type": "application/json" });
-      created += 1;
-      response.end(JSON.stringify({ id: created }));
+      hosts.push(request.headers.host);
+      response.end(JSON.stringify({ id: hosts.length }));
     });
   });
   await once(server.listen(0, "127.0.0.1"), "listening");
   const { port } = server.address() as AddressInfo;
   const run = join(directory, "direct");
   const header = ["--header", `authorization: Bearer ${secret}`];
-  await idemproof([
+  const ofRun = [
     ...["run", "--url", `http://127.0.0.1:${port}`, "--request", "POST /orders", "--body", `{"amount":1}`],
     ...["--contract", "strict"],
     ...["--outcome", "/amount", ...header, "--only", "retry-after-answer", "--report-dir", run],
-  ]);
+  ];
+  await idemproof(ofRun);
   const file = join(run, "report.json");
   expect(await readFile(file, "utf8")).not.toContain(secret);
 
   const asked = await replay([file, "replay-is-identical.1"]);
   expect(asked).toMatchObject({ code: 2, stderr: expect.stringContaining("--header 'authorization: …'") });
   const given = await replay([file, "replay-is-identical.1", ...header, "--times", "1"]);
-  expect(given.stdout.trimEnd().split("\n").at(-1)).toBe("failed again in 1 of 1");
+  expect(given.stdout).toMatch(/: failed again in 1 of 1$/m);
   expect(given.code).toBe(1);
   const other = await replay([file, "replay-is-identical.1", ...header, "--body", '{"amount":2}']);
   expect(other).toMatchObject({ code: 2, stderr: expect.stringContaining("Give them as in the run") });
+  const moved = await replay([run, "1", ...header, "--url", `http://localhost:${port}`]);
+  expect([moved.code, moved.stdout]).toEqual([1, expect.stringMatching(/: failed again in 1 of 1$/m)]);
+  expect(hosts.at(-1)).toBe(`localhost:${port}`);
+
+  const known = join(directory, "known.json");
+  expect((await idemproof(["accept", "all", "--report", run])).stderr).toContain("--output known.json");
+  await idemproof(["accept", "all", "--report", run, "--output", known]);
+  expect((await idemproof([...ofRun, "--known", known])).code).toBe(0);
   server.close();
 });
