@@ -1,4 +1,4 @@
-import { RecentMap } from "./recent-map.ts";
+import QuickLRU from "quick-lru";
 
 /** These limits keep the texts of one function to a few megabytes. */
 const TEXTS_MAX = 500;
@@ -17,10 +17,11 @@ export function onceFor<Key extends object, Value, Others extends unknown[] = []
 
 /** Remembers the results of a pure function for recent short texts. */
 export function onceForText<Value>(compute: (text: string) => Value): (text: string) => Value {
-  const known = new RecentMap<string, Value>(TEXTS_MAX);
+  const known = new QuickLRU<string, Value>({ maxSize: TEXTS_MAX });
   return (text) => {
     if (text.length > CHARACTERS_MAX) return compute(text);
-    let value = known.get(text);
+    // `get` may store `text` again, in place of its copy.
+    let value = known.peek(text);
     if (value === undefined) {
       // A slice would keep the whole text from which it was cut in memory.
       const copy: string = JSON.parse(JSON.stringify(text));

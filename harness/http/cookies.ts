@@ -1,11 +1,11 @@
 /** Reads the cookies that responses set, and sends them on as a browser does. Paths and domains are not compared. */
+import { type Cookie, parseSetCookie } from "set-cookie-parser";
 import type { Headers, HttpRequest } from "../model/target/operation.ts";
 import { BETWEEN_COOKIES, keepCookie } from "../model/target/secrets.ts";
 
 /** Cookie values by name. An empty value means a deleted cookie. */
 export type Cookies = ReadonlyMap<string, string>;
 
-const PAIR = /^\s*([^=;]+)=([^;]*)/;
 /** Cookie attributes. They appear in a `cookie` header that was filled from a step's `header: set-cookie`. */
 const ATTRIBUTE = /^(path|domain|expires|max-age|samesite|priority)$/i;
 
@@ -37,17 +37,11 @@ export function withCookies(request: HttpRequest, ...all: readonly Cookies[]): H
 }
 
 function cookiesOf(lines: readonly string[]): Cookies {
-  return new Map(
-    lines.flatMap((line) => {
-      const [, name, value = ""] = PAIR.exec(line) ?? [];
-      return name === undefined ? [] : [[name, hasExpired(line) ? "" : value] as const];
-    }),
-  );
+  const named = parseSetCookie(lines, { decodeValues: false, silent: true }).filter(({ name }) => name !== "");
+  return new Map(named.map((cookie) => [cookie.name, hasExpired(cookie) ? "" : cookie.value]));
 }
 
 /** `Max-Age` takes precedence over `Expires` (RFC 6265 section 5.3). */
-function hasExpired(line: string): boolean {
-  const seconds = /;\s*max-age=(-?\d+)/i.exec(line)?.[1];
-  if (seconds !== undefined) return Number(seconds) <= 0;
-  return Date.parse(/;\s*expires=([^;]+)/i.exec(line)?.[1] ?? "") < Date.now();
+function hasExpired({ maxAge, expires }: Cookie): boolean {
+  return maxAge === undefined ? Number(expires) < Date.now() : maxAge <= 0;
 }

@@ -1,7 +1,7 @@
 /** Reads the sums of all stores, and counts the calls that the mocks have executed. */
 
 import { setTimeout as sleep } from "node:timers/promises";
-import { RecentMap } from "../../core/recent-map.ts";
+import QuickLRU from "quick-lru";
 import { type OpenedStores, openStores } from "../../journeys/play/service/open-stores.ts";
 import { guessedKeyGap } from "../../model/judging/guessed-keys.ts";
 import { routeLine, siteOf } from "../../model/run/outbound.ts";
@@ -34,7 +34,7 @@ export class SumReader implements AsyncDisposable {
   readonly keyless = new Set<string>();
   readonly #calls = new Map<string, number>();
   readonly #refusals = new Set<string>();
-  readonly #keys = new RecentMap<string, true>(KEYS_MAX);
+  readonly #keys = new QuickLRU<string, true>({ maxSize: KEYS_MAX });
   readonly #databases: readonly (readonly [string, PostgresGroups])[];
   readonly #others: OpenedStores;
   readonly #kindOf: KindOfColumn;
@@ -126,7 +126,7 @@ export class SumReader implements AsyncDisposable {
     const [name, key] = [siteOf(call), call.key ?? call.undeclaredKey];
     if (call.result === "undeclared") this.#refusals.add(`the mock refused ${name}: add \`${routeLine(call)}\``);
     if (call.isDroppedOnGuess) this.#refusals.add(guessedKeyGap(call.dependency));
-    if (call.result !== "executed" || call.noun === null || (key && this.#keys.get(`${name} ${key}`))) return;
+    if (call.result !== "executed" || call.noun === null || (key && this.#keys.has(`${name} ${key}`))) return;
     if (key) this.#keys.set(`${name} ${key}`, true);
     else this.keyless.add(name);
     this.sites.set(name, { name, kind: "calls", place: name, dependency: call.dependency });

@@ -3,7 +3,7 @@
  */
 
 import { receiveMessageOnPort } from "node:worker_threads";
-import { RecentMap } from "../../core/recent-map.ts";
+import QuickLRU from "quick-lru";
 import { textWithIds } from "../../model/run/name-index.ts";
 import { type Outbound, type OutboundCall, routeAt, siteOf } from "../../model/run/outbound.ts";
 import { THREAD_CLOCK_MICROS } from "../../model/run/tolerances.ts";
@@ -29,11 +29,11 @@ export class StreamedCalls implements AttemptListener {
   readonly #settings: CallSettings;
   readonly #parts: WatchParts;
   readonly #owners = new Owners();
-  readonly #uses = new RecentMap<string, number>(NAMES_COUNTED);
+  readonly #uses = new QuickLRU<string, number>({ maxSize: NAMES_COUNTED });
   // Never matches a call by timing, because too many requests are in flight during a load.
   readonly #ties = new Ties(this.#owners, {
     isLate: () => true,
-    isCommon: (name) => (this.#uses.get(name) ?? 0) > CALLS_OF_ONE_ID_MAX,
+    isCommon: (name) => (this.#uses.peek(name) ?? 0) > CALLS_OF_ONE_ID_MAX,
   });
   /** For each route: whether the service waits for the call before it responds. */
   readonly #awaited = new Map<string, boolean>();
@@ -133,7 +133,7 @@ export class StreamedCalls implements AttemptListener {
       this.#waiting.push(call);
       this.#called.add(call.dependency);
       if (call.isDroppedOnGuess) this.guessed.add(call.dependency);
-      if (call.noun !== null) for (const name of call.names) this.#uses.set(name, (this.#uses.get(name) ?? 0) + 1);
+      if (call.noun !== null) for (const name of call.names) this.#uses.set(name, (this.#uses.peek(name) ?? 0) + 1);
     }
     return true;
   }

@@ -1,5 +1,5 @@
 /** Makes the next call to a route fail during a load, whichever operation makes it. */
-import { RecentMap } from "../../core/recent-map.ts";
+import QuickLRU from "quick-lru";
 import { type CallPosition, siteOf } from "../../model/run/outbound.ts";
 import { isMarker } from "./names.ts";
 import type { SeenCall } from "./seen-call.ts";
@@ -21,7 +21,7 @@ const OPERATIONS_MAX = 20_000;
 
 export class CallCuts {
   /** The number of calls, by route and operation. */
-  readonly #counts = new RecentMap<string, number>(OPERATIONS_MAX);
+  readonly #counts = new QuickLRU<string, number>({ maxSize: OPERATIONS_MAX });
   #armed: { readonly cut: CallCut; fire(caller: CutCaller | null): void } | null = null;
   #release = (): void => undefined;
 
@@ -62,7 +62,7 @@ export class CallCuts {
 
   #count(call: SeenCall): void {
     const name = `${siteOf(call)} ${call.names.find(isMarker) ?? call.names[0]}`;
-    call.nth = (this.#counts.get(name) ?? 0) + 1;
+    call.nth = (this.#counts.peek(name) ?? 0) + 1;
     this.#counts.set(name, call.nth);
   }
 }

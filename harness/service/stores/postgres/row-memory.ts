@@ -1,5 +1,5 @@
 /** Adds the old values to logged updates and deletes. By default, the log has old values only for the key columns. */
-import { RecentMap } from "../../../core/recent-map.ts";
+import QuickLRU from "quick-lru";
 import { identityOf, type RowChange, type Values } from "../changes/change-log.ts";
 import type { Cell } from "../written-row.ts";
 import type { DecodedChange } from "./decoded-change.ts";
@@ -13,10 +13,10 @@ export class RowMemory {
   /** The tables in which a row was updated whose old values are unknown. */
   readonly unknown = new Set<string>();
   /** The latest known values of each row, by table and primary key. */
-  readonly #rows: RecentMap<string, Values>;
+  readonly #rows: QuickLRU<string, Values>;
 
   constructor(isEndless = false) {
-    this.#rows = new RecentMap(isEndless ? LATEST_ROWS : Infinity);
+    this.#rows = new QuickLRU({ maxSize: isEndless ? LATEST_ROWS : Infinity });
   }
 
   /** Remembers a row that existed before the log began. */
@@ -33,7 +33,7 @@ export class RowMemory {
     const hasKey = table.primaryKey.length > 0;
     const identity = hasKey ? identityOf(table, logged ?? written ?? {}) : "";
     const whole = logsOldRows && logged !== null ? { ...nullsOf(table.columns), ...logged } : undefined;
-    const last = this.#rows.get(identity);
+    const last = this.#rows.peek(identity);
     const remembered = last && added.length > 0 ? { ...last, ...lackedBy(last, valuesOf(added, forms)) } : last;
     const before = kind === "insert" ? null : (whole ?? remembered ?? (kind === "delete" ? logged : null));
     if (kind === "update" && before === null) this.unknown.add(table.name);

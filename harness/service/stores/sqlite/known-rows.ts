@@ -2,7 +2,7 @@
  * Tracks a table's rows by their unique keys, to detect the rows that `insert or replace` deletes. SQLite fires no
  * trigger for those deletes.
  */
-import { RecentMap } from "../../../core/recent-map.ts";
+import QuickLRU from "quick-lru";
 import type { RowChange, Values } from "../changes/change-log.ts";
 import type { StoredTable } from "./table-shapes.ts";
 
@@ -11,10 +11,10 @@ const LATEST_KEYS = 20_000;
 
 export class KnownRows {
   readonly #table: StoredTable;
-  readonly #rows: RecentMap<string, Values>;
+  readonly #rows: QuickLRU<string, Values>;
 
   constructor(table: StoredTable, isEndless: boolean) {
-    this.#rows = new RecentMap(isEndless ? LATEST_KEYS : Infinity);
+    this.#rows = new QuickLRU({ maxSize: isEndless ? LATEST_KEYS : Infinity });
     this.#table = table;
   }
 
@@ -32,7 +32,7 @@ export class KnownRows {
     // Pass on an update of an unknown row unchanged. The service's own trigger may update a new row before our trigger
     // has logged the insert.
     if (after === null || !isKnown) return [change];
-    const replaced = [...new Set(this.#keysOf(after).map((key) => this.#rows.get(key)))].filter(
+    const replaced = [...new Set(this.#keysOf(after).map((key) => this.#rows.peek(key)))].filter(
       (row) => row !== undefined,
     );
     for (const row of replaced) this.#forget(row);
@@ -50,7 +50,7 @@ export class KnownRows {
 
   /** Returns whether the row was known. */
   #forget(row: Values): boolean {
-    const known = this.#keysOf(row).filter((key) => this.#rows.get(key) !== undefined);
+    const known = this.#keysOf(row).filter((key) => this.#rows.has(key));
     for (const key of known) this.#rows.delete(key);
     return known.length > 0;
   }
