@@ -3,6 +3,7 @@
  * is not understood counts as touching everything.
  */
 
+import QuickLRU from "quick-lru";
 import { onceForText } from "../../core/once-for.ts";
 import { afterMark, afterQuotes, lineEnd, withQuotedParts } from "../../core/quoted.ts";
 import { changesRows, ROW_LOCK } from "../../model/text/sql.ts";
@@ -52,8 +53,7 @@ const SAVEPOINT = /^(savepoint|release|rollback\b.*\bto)\b/;
 const QUERY = /^[( ]*(select|with|values|table)\b|^set @/;
 
 /** A cache, because a service sends the same few statements often. */
-const known = new Map<string, Statement>();
-const KNOWN_MAX = 2_000;
+const known = new QuickLRU<string, Statement>({ maxSize: 1_000 });
 /** A longer statement is not cached. */
 export const KNOWN_CHARACTERS_MAX = 16 * 1024;
 /** The length limit for a statement without its string literals. A parser needs a hundred times as much memory. */
@@ -79,7 +79,6 @@ export function readStatement(sql: string): Statement {
   if (before !== undefined) return before;
   const statement = overlongStatement(sql) ?? read(sql);
   if (sql.length > KNOWN_CHARACTERS_MAX) return statement;
-  if (known.size >= KNOWN_MAX) known.clear();
   known.set(sql, statement);
   return statement;
 }

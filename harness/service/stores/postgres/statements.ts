@@ -2,7 +2,9 @@
  * Analyses SQL with PostgreSQL's own parser. A statement of an unknown type is assumed to conflict with every other
  * statement.
  */
+
 import { loadModule, type Node, parseSync, type RawStmt, type TransactionStmtKind } from "libpg-query";
+import QuickLRU from "quick-lru";
 import { orElse } from "../../../core/or-else.ts";
 import { statementsIn } from "../../store-proxy/batch.ts";
 import type { SqlNames } from "../../store-proxy/sql-names.ts";
@@ -57,8 +59,7 @@ const SHARED_RESOURCES: readonly (readonly [RegExp, string])[] = [
  * A cache of parsed statements, by their text without values. Some clients write values into the SQL, and parsing costs
  * more than removing them.
  */
-const known = new Map<string, Omit<SqlStatement, "sql">>();
-const KNOWN_MAX = 2_000;
+const known = new QuickLRU<string, Omit<SqlStatement, "sql">>({ maxSize: 1_000 });
 
 /** A long run of operator characters. PostgreSQL's scanner rereads it for each comment that begins inside it. */
 const SLOW_TO_SCAN = /\/\*[-+*/%<>=~!@#^&|`?]{500}/;
@@ -84,7 +85,6 @@ function one(sql: string, text: string): SqlStatement {
   let found = known.get(text);
   if (found === undefined) {
     found = read(sql, text);
-    if (known.size >= KNOWN_MAX) known.clear();
     // Do not cache a syntax error, because the same text may be valid with other values.
     if (found.type !== "" && text.length <= KNOWN_CHARACTERS_MAX) known.set(text, found);
   }
