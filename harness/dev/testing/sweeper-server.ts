@@ -27,7 +27,7 @@ function later(add: (key: string) => Promise<unknown>) {
   return async ({ key }: Call) => void setTimeout(() => add(key).catch(console.error), 40);
 }
 
-const bookReply = (reply: unknown) => book(String(reply).split("\r\n")[1]);
+const bookReply = (reply: unknown) => book(reply && String(reply));
 const worker = await RedisConnection.open(REDIS_URL);
 const keys = ["pending", "paused", "active", "lease"].map((name) => `asynq:{loads}:${name}`);
 void every(250, async () => bookReply(await worker.ask("EVAL", "return redis.call('rpop', KEYS[1])", "4", ...keys)));

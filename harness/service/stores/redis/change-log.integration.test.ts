@@ -1,4 +1,3 @@
-import { once } from "node:events";
 import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -11,9 +10,9 @@ import type { RunningServer } from "../../server.ts";
 import type { ChangeLog, Commit } from "../changes/change-log.ts";
 import { livesIn } from "../changes/row-lives.ts";
 import { openChangeLog } from "./change-log.ts";
-import { encoded, RedisConnection } from "./connection.ts";
+import { RedisConnection } from "./connection.ts";
+import { ask } from "./faults.ts";
 import { startRedis } from "./redis.ts";
-import { wordsOf } from "./resp.ts";
 import { rollBackLater } from "./roll-back.ts";
 
 const { signal } = new AbortController();
@@ -21,18 +20,15 @@ const reaper = new Reaper();
 let folder = "";
 let server: RunningServer;
 
-async function send(...lines: readonly (string | readonly string[])[]): Promise<Buffer[]> {
+async function send(...lines: readonly (string | readonly string[])[]): Promise<unknown[]> {
   using connection = await RedisConnection.open(server.url);
   const asked = lines.map((line) => connection.ask(...(typeof line === "string" ? line.split(" ") : line)));
-  return await Promise.all(asked.map((one) => one.catch(() => Buffer.from("refused"))));
+  return await Promise.all(asked.map((one) => one.catch(() => "refused")));
 }
 
 /** Sends the commands in one packet, so that Redis executes all of them before the change log can read a key. */
 async function sendAtOnce(...lines: readonly string[]): Promise<void> {
-  using connection = await RedisConnection.open(server.url);
-  const socket = connection.handOver();
-  socket.write(lines.map((line) => encoded(line.split(" "))).join("") + encoded(["QUIT"]));
-  await once(socket.resume(), "close");
+  await ask(server.url, lines);
 }
 
 async function watched(...before: readonly string[]): Promise<ChangeLog> {
@@ -80,6 +76,20 @@ describe("the log of Redis", { tags: "redis" }, () => {
     ]);
   });
 
+  test("logs in as the user of its URL, and names a refused login", async () => {
+    await send("FLUSHALL", "ACL SETUSER watcher on >p@ss ~* +@all");
+    const open = (password: string) =>
+      openChangeLog(server.url.replace(/\/\/(.*@)?/, `//watcher:${password}@`), {
+        signal,
+        isOwnDatabase: true,
+        isOwnServer: true,
+      });
+    expect(await open("wrong")).toContain("WRONGPASS");
+    await using log = (await open("p%40ss")) as ChangeLog;
+    await send("SET balance:1 500");
+    expect(await told(log)).toEqual([["insert redis:balance:*"]]);
+  });
+
   test("has no write that changed nothing, and no cut of a list to its size", async () => {
     await using log = await watched("SET lock:1 a", "SADD paid 7", "RPUSH recent a b c", "ZADD due 1 a");
     await send("SET lock:1 b NX", "SADD paid 7", "INCR lock:1", "DEL other", "LTRIM recent 0 0", "ZADD due NX 2 a");
@@ -116,7 +126,7 @@ describe("the log of Redis", { tags: "redis" }, () => {
     await using log = await watched();
     const worker = send("BRPOP celery 5");
     await expect.poll(async () => String(await send("INFO clients"))).toContain("blocked_clients:1");
-    expect(String((await send("LPUSH celery x", "EXISTS celery"))[1])).toBe(":0\r\n");
+    expect((await send("LPUSH celery x", "EXISTS celery"))[1]).toBe(0);
     await worker;
     expect(await told(log)).toEqual([["insert redis:celery", "delete redis:celery"]]);
   });
@@ -218,11 +228,11 @@ describe("the log of Redis", { tags: "redis" }, () => {
     const commits: Commit[] = [];
     await fc.assert(
       fc.asyncProperty(fc.array(command, { minLength: 20 }), async (commands) => {
-        const reply = (await send(...commands, ["EVAL", held, "0"])).at(-1) ?? Buffer.from("");
+        const reply = (await send(...commands, ["EVAL", held, "0"])).at(-1) as Buffer[];
         commits.push(...(await commitsOf(log)));
         const rows = [...new Set(livesIn(commits).values())].flatMap(({ last }) => (last === null ? [] : [last]));
         const logged = rows.map(({ key, value }) => `${key?.split(" ")[0]}=${value}`);
-        expect(logged.sort()).toEqual(wordsOf(reply).toSorted());
+        expect(logged.sort()).toEqual(reply.map(String).toSorted());
       }),
       { seed: 59, numRuns: 40, endOnFailure: true },
     );

@@ -135,7 +135,8 @@ class RedisLog implements ChangeLog {
       if (stream?.failure !== null || !connection?.isOpen) this.#leave();
       this.#following ??= await this.#follow();
       const askedMs = Date.now();
-      const [, offset] = /^:(\d+)/m.exec(String(await this.#following.connection.ask("ROLE"))) ?? [];
+      const role = await this.#following.connection.ask<readonly unknown[]>("ROLE");
+      const offset = role.find((one) => typeof one === "number");
       const position = this.#following.base + BigInt(offset ?? 0);
       this.#marks.note(position, askedMs);
       return position;
@@ -145,7 +146,7 @@ class RedisLog implements ChangeLog {
   async #follow(): Promise<Following> {
     this.#signal.throwIfAborted();
     if (this.#database === null) await withoutDelay(this.#url);
-    const stream = await Replication.open(this.#url);
+    const stream = new Replication(this.#url);
     let connection: RedisConnection | undefined;
     try {
       await this.#until(stream, () => stream.id !== "");

@@ -1,83 +1,62 @@
-/** A minimal Redis client for Idemproof's own commands. */
-import { once } from "node:events";
-import { connect, isIP, type Socket } from "node:net";
-import { connect as connectTls } from "node:tls";
+/** The connection for Idemproof's own commands. It never reconnects, so that its user notices a restart of Redis. */
+import { isIP } from "node:net";
+import { createClient, RESP_TYPES, TimeoutReadError } from "@redis/client";
 import { hostOf } from "../../../core/host.ts";
-import { RespReader } from "./resp.ts";
+import { loginOf } from "./resp.ts";
 
 const PORT = 6379;
 /** The timeout is long, because the machine can be busy and some scripts read all keys. */
 const RESPONSE_MS = 30_000;
 
 export class RedisConnection implements Disposable {
-  readonly #socket: Socket;
-  readonly #replies = new RespReader();
-  readonly #waiting: ((reply: Buffer | Error) => void)[] = [];
-  #failure: Error | null = null;
+  readonly #client;
 
-  private constructor(socket: Socket) {
-    this.#socket = socket;
-    socket.on("data", (bytes: Buffer) => {
-      try {
-        for (const reply of this.#replies.read(bytes)) this.#waiting.shift()?.(reply);
-      } catch (error) {
-        socket.destroy(new Error("the server does not speak the protocol of Redis", { cause: error }));
-      }
+  private constructor(url: string) {
+    this.#client = createClient({
+      RESP: 2,
+      disableClientInfo: true,
+      socket: { ...socketOptionsOf(url), connectTimeout: RESPONSE_MS, reconnectStrategy: false },
+      commandOptions: { timeout: RESPONSE_MS, rejectInFlight: true, typeMapping: { [RESP_TYPES.BLOB_STRING]: Buffer } },
     });
-    socket.on("error", (error) => this.#fail(error));
-    socket.on("close", () => this.#fail(new Error("Redis closed the connection")));
+    // The waiting commands reject with the same error.
+    this.#client.on("error", () => undefined);
   }
 
   static async open(url: string): Promise<RedisConnection> {
-    const server = new URL(url);
-    const address = { host: hostOf(server), port: Number(server.port || PORT) };
-    const isTls = server.protocol === "rediss:";
-    const socket = isTls
-      ? connectTls({ ...address, ...(isIP(address.host) === 0 && { servername: address.host }) })
-      : connect(address);
-    const connection = new RedisConnection(socket.setNoDelay(true));
+    const connection = new RedisConnection(url);
     try {
-      await once(socket, isTls ? "secureConnect" : "connect", { signal: AbortSignal.timeout(RESPONSE_MS) });
-      const credentials = [server.username, server.password].filter(Boolean).map(decodeURIComponent);
-      if (server.password !== "") await connection.ask("AUTH", ...credentials);
+      await connection.#client.connect();
+      // The client's own login has no timeout.
+      for (const words of loginOf(url)) await connection.ask(...words);
       return connection;
     } catch (error) {
-      socket.destroy();
+      connection[Symbol.dispose]();
       throw error;
     }
   }
 
   get isOpen(): boolean {
-    return this.#failure === null;
+    return this.#client.isOpen;
   }
 
-  /** Sends a command, and resolves to the raw reply. Rejects if Redis replies with an error. */
-  async ask(...words: readonly string[]): Promise<Buffer> {
-    if (this.#failure !== null) throw this.#failure;
-    const timer = setTimeout(() => this.#socket.destroy(new Error("Redis did not respond in time")), RESPONSE_MS);
-    this.#socket.write(encoded(words));
-    const reply = await new Promise<Buffer | Error>((resolve) => this.#waiting.push(resolve));
-    clearTimeout(timer);
-    if (reply instanceof Error) throw reply;
-    if (reply.toString("latin1", 0, 1) === "-") throw new Error(reply.toString("utf8", 1).trim());
-    return reply;
-  }
-
-  /** Gives the socket to the caller, for a command after which the server no longer sends normal replies. */
-  handOver(): Socket {
-    return this.#socket.removeAllListeners("data");
-  }
-
-  #fail(error: Error): void {
-    this.#failure ??= error;
-    for (const settle of this.#waiting.splice(0)) settle(this.#failure);
+  /** Resolves to the reply, whose bulk strings are buffers. Rejects if Redis replies with an error. */
+  async ask<Reply = Buffer>(...words: readonly string[]): Promise<Reply> {
+    try {
+      return await this.#client.sendCommand<Reply>(words);
+    } catch (error) {
+      if (error instanceof TimeoutReadError) this[Symbol.dispose]();
+      throw error;
+    }
   }
 
   [Symbol.dispose](): void {
-    this.#socket.destroy();
+    if (this.isOpen) this.#client.destroy();
   }
 }
 
-export function encoded(words: readonly string[]): string {
-  return `*${words.length}\r\n${words.map((word) => `$${Buffer.byteLength(word)}\r\n${word}\r\n`).join("")}`;
+export function socketOptionsOf(url: string) {
+  const server = new URL(url);
+  const address = { host: hostOf(server), port: Number(server.port || PORT) };
+  if (server.protocol !== "rediss:") return { ...address, tls: false } as const;
+  return { ...address, tls: true, ...(isIP(address.host) === 0 && { servername: address.host }) } as const;
 }

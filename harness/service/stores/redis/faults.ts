@@ -1,7 +1,7 @@
 /** Injects the key eviction fault into a Redis server that Idemproof started. */
 import { createConnection } from "node:net";
 import type { Injection, StoreControls } from "../../../model/run/controls.ts";
-import { encoded } from "./connection.ts";
+import { encoded, loginOf } from "./resp.ts";
 
 const RESPONSE_MS = 5_000;
 /** The most eviction rounds. Each round evicts a few hundred keys. */
@@ -32,11 +32,10 @@ async function evictedKeys(url: string): Promise<number> {
   return Number(/evicted_keys:(\d+)/.exec(await ask(url, ["INFO stats"]))?.[1] ?? 0);
 }
 
-/** Sends the commands together, and returns the text of all responses. */
+/** Sends the commands in one packet, and returns the text of all responses. It does not load the large Redis client. */
 export function ask(url: string, commands: readonly (string | readonly string[])[]): Promise<string> {
   return new Promise((resolve, reject) => {
-    const { hostname, port, username, password } = new URL(url);
-    const login = password === "" ? [] : [["AUTH", ...[username, password].filter(Boolean).map(decodeURIComponent)]];
+    const { hostname, port } = new URL(url);
     const socket = createConnection({ host: hostname, port: Number(port), timeout: RESPONSE_MS });
     let text = "";
     socket.setEncoding("utf8").on("data", (part: string) => {
@@ -45,7 +44,7 @@ export function ask(url: string, commands: readonly (string | readonly string[])
     socket.once("timeout", () => socket.destroy(new Error("Redis did not respond in time")));
     socket.once("error", reject);
     socket.once("end", () => resolve(text));
-    socket.write([...login, ...commands, "QUIT"].map(asSent).join(""));
+    socket.write([...loginOf(url), ...commands, "QUIT"].map(asSent).join(""));
   });
 }
 

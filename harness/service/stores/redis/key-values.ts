@@ -1,7 +1,7 @@
 /** Reads the values of keys at one offset of the replication stream, in the form of commands that would write them. */
+import { readText } from "../../store-proxy/unreadable.ts";
 import type { RedisConnection } from "./connection.ts";
 import type { Words } from "./replication.ts";
-import { wordsOf } from "./resp.ts";
 
 /** The limits are needed, because a script blocks the server while it reads. */
 const KEYS_MAX = 100_000;
@@ -92,8 +92,8 @@ export async function readValues(connection: RedisConnection, database: number, 
   return { keys, ...valuesIn(await connection.ask("EVAL", OF_SOME, String(keys.length), ...keys, String(database))) };
 }
 
-function valuesIn(reply: Buffer): Values {
-  const [info = "", ...words] = wordsOf(reply);
+function valuesIn(reply: readonly Buffer[]): Values {
+  const [info = "", ...words] = reply.map((word) => readText(word));
   const commands: Words[] = [];
   for (let at = 0; at < words.length; at += Number(words[at]) + 1)
     commands.push(words.slice(at + 1, at + 1 + Number(words[at])));

@@ -1,10 +1,13 @@
 /**
  * Follows a Redis server as a replica does (Redis documentation, "Replication"). The stream has only the commands that
  * changed something. A script appears as its writes, between MULTI and EXEC.
+ *
+ * It has its own socket, because `@redis/client` expects one reply to each command, and PSYNC gets an endless stream.
  */
-import type { Socket } from "node:net";
-import { encoded, RedisConnection } from "./connection.ts";
-import { RespReader, wordsOf } from "./resp.ts";
+import { connect, type Socket } from "node:net";
+import { connect as connectTls } from "node:tls";
+import { socketOptionsOf } from "./connection.ts";
+import { encoded, loginOf, RespReader, wordsOf } from "./resp.ts";
 
 export type Words = readonly string[];
 
@@ -27,6 +30,11 @@ const FIRST_ACKNOWLEDGE_MS = 10;
  */
 const HEAD = /^\n*\+FULLRESYNC (\w+) (\d+)\r\n\n*\$(?:EOF:(.{40})|(\d+))\r\n/s;
 const REFUSAL = /^\n*-(.*)\r\n/;
+/** With the capability `eof`, the server need not write its copy of the keys to disk. */
+const HANDSHAKE = [
+  ["REPLCONF", "capa", "eof"],
+  ["PSYNC", "?", "-1"],
+];
 
 export class Replication implements Disposable {
   /** The replication id, which changes after a restart or a failover. Empty until the stream begins. */
@@ -46,25 +54,15 @@ export class Replication implements Disposable {
   #isFlowing = false;
   #timer: NodeJS.Timeout | undefined;
 
-  private constructor(socket: Socket) {
+  /** If the server cannot be reached, or refuses, `failure` says why. */
+  constructor(url: string) {
+    const options = socketOptionsOf(url);
+    const socket = (options.tls ? connectTls(options) : connect(options)).setNoDelay(true);
     this.#socket = socket;
-    this.#skip = this.#headReader();
+    this.#skip = this.#headReader([...loginOf(url), ...HANDSHAKE]);
     socket.on("data", (bytes: Buffer) => this.#receive(bytes));
     socket.on("error", (error) => this.#fail(error));
     socket.on("close", () => this.#fail(new Error("Redis ended the replication")));
-    socket.write(encoded(["PSYNC", "?", "-1"]));
-  }
-
-  static async open(url: string): Promise<Replication> {
-    const connection = await RedisConnection.open(url);
-    try {
-      // With this capability, the server need not write its copy of the keys to disk.
-      await connection.ask("REPLCONF", "capa", "eof");
-    } catch (error) {
-      connection[Symbol.dispose]();
-      throw error;
-    }
-    return new Replication(connection.handOver());
   }
 
   /** Removes and returns the transactions that have arrived since the last call. */
@@ -95,10 +93,13 @@ export class Replication implements Disposable {
     this.onArrival?.();
   }
 
-  #headReader(): (bytes: Buffer) => Buffer | null {
+  /** Sends the commands in turn, because Redis refuses PSYNC while it owes a reply. */
+  #headReader([command = [], ...later]: readonly Words[]): (bytes: Buffer) => Buffer | null {
+    this.#socket.write(encoded(command));
     let text = "";
     return (bytes) => {
       text += bytes.toString("latin1");
+      if (text === "+OK\r\n") this.#skip = this.#headReader(later);
       const [, refusal] = REFUSAL.exec(text) ?? [];
       if (refusal !== undefined) this.#socket.destroy(new Error(refusal));
       const [head, id = "", offset, end, length] = HEAD.exec(text) ?? [];

@@ -87,9 +87,14 @@ export function wordsOf(command: Buffer): readonly string[] {
   return words;
 }
 
-/** Splits a RESP array into the raw bytes of its elements. */
-export function membersOf(array: Buffer): readonly Buffer[] {
-  return [...new RespReader().read(array.subarray(array.indexOf(NEWLINE) + NEWLINE.length))];
+export function encoded(words: readonly string[]): string {
+  return `*${words.length}\r\n${words.map((word) => `$${Buffer.byteLength(word)}\r\n${word}\r\n`).join("")}`;
+}
+
+/** The commands that log in as the user of a URL. A URL without a password needs none. */
+export function loginOf(url: string): readonly (readonly string[])[] {
+  const { username, password } = new URL(url);
+  return password === "" ? [] : [["AUTH", ...[username, password].filter(Boolean).map(decodeURIComponent)]];
 }
 
 const SHOWN_CHARACTERS = 40;

@@ -19,8 +19,10 @@ const reaper = new Reaper();
 let url: string;
 let service: RedisConnection;
 let store: RestorableStore;
+const withTexts = (reply: unknown): unknown =>
+  Array.isArray(reply) ? reply.map(withTexts) : Buffer.isBuffer(reply) ? reply.toString("latin1") : reply;
 const run = (all: string) =>
-  Promise.all(all.split(/;\s+/).map(async (line) => (await service.ask(...line.split(" "))).toString("latin1").trim()));
+  Promise.all(all.split(/;\s+/).map((line) => service.ask(...line.split(" ")).then(withTexts)));
 beforeAll(async () => {
   const options = { secrets: [], signal: new AbortController().signal };
   ({ url } = await startRedis(reaper, await reaper.makeDirectory("idemproof-test-"), options));
@@ -45,9 +47,9 @@ test("a key expires when its row says so", async () => {
   const expiringIn = (ms: number) =>
     withCells(first, (text, column) => (column === "expires" ? new Date(Date.now() + ms).toISOString() : text));
   await store.write(expiringIn(-1));
-  expect(await run("exists lease:1")).toEqual([":0"]);
+  expect(await run("exists lease:1")).toEqual([0]);
   await store.write(expiringIn(59_000));
-  expect(String(await run("ttl lease:1"))).toMatch(/^:5\d$/);
+  expect(String(await run("ttl lease:1"))).toMatch(/^5\d$/);
 });
 
 test("a worker that waits gets the job of a restored queue", async () => {
@@ -72,7 +74,7 @@ test("the locks and retries of job queues age", async () => {
   );
   await store.write({ ...(await store.read()), agedMs: 65_000 });
   const due = `zcount bull:pay:delayed 0 ${(at - 65) * 4_096_000}; zcount rq:scheduled:a ${at - 65} ${at - 65}`;
-  expect(await run(`exists bull:pay:1:lock; ${due}`)).toEqual([":0", ":1", ":1"]);
+  expect(await run(`exists bull:pay:1:lock; ${due}`)).toEqual([0, 1, 1]);
   expect((await store.read()).jobs).toBe("delayed");
   expect((await store.read()).nextJobAtMs).toBeCloseTo((at - 65) * 1000, -1);
   await run("rpush bull:pay:active 1");
@@ -106,5 +108,5 @@ test("a pending entry of a stream ages, and keeps its consumer and its count of 
     xreadgroup group bookers one streams orders >`);
   for (const agedMs of [65_000, 35_000]) await store.write({ ...(await store.read()), agedMs });
   const [pending] = await run("xpending orders bookers - + 9; select 0");
-  expect(pending).toMatch(/one\s+:1\d{5}\s+:1$/);
+  expect(String(pending)).toMatch(/,one,1\d{5},1$/);
 });

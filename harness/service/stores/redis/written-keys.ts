@@ -5,7 +5,8 @@
 import type { RedisConnection } from "./connection.ts";
 import { type KeyValues, readValues } from "./key-values.ts";
 import type { Words } from "./replication.ts";
-import { membersOf, wordsOf } from "./resp.ts";
+
+type FlaggedKey = readonly [key: Buffer, flags: readonly string[]];
 
 /** Returns null if the keys cannot be read, for example because a fault has stopped Redis. */
 export async function readWritten(
@@ -26,12 +27,8 @@ export async function readWritten(
 }
 
 async function keysOf(connection: RedisConnection, command: Words): Promise<Words> {
-  const flagged = await connection.ask("COMMAND", "GETKEYSANDFLAGS", ...command).catch(() => null);
+  const flagged = await connection.ask<FlaggedKey[]>("COMMAND", "GETKEYSANDFLAGS", ...command).catch(() => null);
   // Redis 6 has no flags, so use all keys. A key that the command only reads shows no change.
-  if (flagged === null) return wordsOf(await connection.ask("COMMAND", "GETKEYS", ...command));
-  const all = membersOf(flagged).map((pair) => ({
-    key: wordsOf(pair)[0] ?? "",
-    isRead: membersOf(pair)[1]?.includes("+RO\r\n"),
-  }));
-  return all.flatMap(({ key, isRead }) => (isRead ? [] : key));
+  if (flagged === null) return (await connection.ask<Buffer[]>("COMMAND", "GETKEYS", ...command)).map(String);
+  return flagged.flatMap(([key, flags]) => (flags.includes("RO") ? [] : String(key)));
 }
