@@ -9,6 +9,7 @@ import {
   realpathSync,
   statSync,
 } from "node:fs";
+import { unicodeText } from "../../core/file-encodings.ts";
 import { orElse } from "../../core/or-else.ts";
 
 /** Larger files of a project are assumed to be generated, and are skipped. */
@@ -23,14 +24,13 @@ export function fileText(path: string): string {
 export function projectText(path: string): string {
   return orElse(() => {
     const facts = statSync(path);
-    return facts.isFile() && facts.size <= PROJECT_FILE_BYTES_MAX ? decodedText(readFileSync(path)) : "";
+    return facts.isFile() && facts.size <= PROJECT_FILE_BYTES_MAX ? sourceText(readFileSync(path)) : "";
   }, "");
 }
 
-/** Normalises line breaks. Detects UTF-16 by its byte order mark, because PowerShell writes that encoding. */
-export function decodedText(bytes: Buffer): string {
-  const encoding = bytes[0] === 0xff ? "utf-16le" : bytes[0] === 0xfe ? "utf-16be" : "utf-8";
-  return new TextDecoder(encoding).decode(bytes).replaceAll(/\r\n?/g, "\n");
+/** Decodes a file of the project, and normalises its line breaks. */
+export function sourceText(bytes: Buffer): string {
+  return unicodeText(bytes).replaceAll(/\r\n?/g, "\n");
 }
 
 /** Empty if the folder is missing or unreadable, such as a database's data folder that belongs to another user. */

@@ -8,7 +8,7 @@ import { unescape as percentDecoded } from "node:querystring";
 import { getHeapStatistics } from "node:v8";
 import { Failure, messageOf } from "../../core/fail.ts";
 import { isMap, parseJson } from "../../core/json.ts";
-import { decodedText } from "../machine/files.ts";
+import { sourceText } from "../machine/files.ts";
 import { referencesIn, resolveReferences } from "./references.ts";
 import type { Written } from "./written.ts";
 import { parseYaml } from "./yaml-pieces.ts";
@@ -93,7 +93,7 @@ async function valueIn(path: string): Promise<unknown> {
 
 async function parsed(bytes: Buffer): Promise<unknown> {
   checkHeap(bytes.length, countOf(bytes, "{[") * HEAP_PER_BRACKET);
-  const text = decodedText(bytes);
+  const text = sourceText(bytes);
   try {
     return parseJson(text) ?? parseYaml(text);
   } catch (error) {

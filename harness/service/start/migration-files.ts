@@ -1,7 +1,7 @@
 /** Distinguishes migrations from other files in their folder, for `init`, the SQL loader, and the check before a run. */
-import { isUtf8 } from "node:buffer";
 import { readFileSync } from "node:fs";
 import { basename, dirname } from "node:path";
+import { savedText } from "../../core/file-encodings.ts";
 
 export type TextOf = (path: string) => string;
 
@@ -97,13 +97,7 @@ function resetsOthers(path: string, textOf: TextOf, series: readonly string[]): 
 }
 
 export function sqlTextAt(path: string): string {
-  return sqlTextOf(readFileSync(path));
-}
-
-/** PowerShell saves a dump as UTF-16, and older editors use Windows-1252. */
-export function sqlTextOf(bytes: Uint8Array): string {
-  const wide = bytes[0] === 0xff ? "utf-16le" : bytes[0] === 0xfe ? "utf-16be" : undefined;
-  return new TextDecoder(wide ?? (isUtf8(bytes) ? "utf-8" : "windows-1252")).decode(bytes);
+  return savedText(readFileSync(path));
 }
 
 export function changesSchema(text: string): boolean {

@@ -1,7 +1,8 @@
 /** The program behind `idemproof_sql <url> [file or folder]…`. Without a path, it reads its standard input. */
 import { buffer } from "node:stream/consumers";
 import { Failure, messageOf } from "../../../core/fail.ts";
-import { sqlTextAt, sqlTextOf } from "../../start/migration-files.ts";
+import { savedText } from "../../../core/file-encodings.ts";
+import { sqlTextAt } from "../../start/migration-files.ts";
 import { remarkLine, SQL_LOADER } from "../../start/sql-command.ts";
 import { listedFiles } from "./listed-files.ts";
 import { type Loading, loadScript } from "./load-script.ts";
@@ -21,7 +22,7 @@ try {
     database: new OneDatabase(url, dialect),
     remark: (what, place) => process.stdout.write(`${remarkLine(what, place)}\n`),
   };
-  if (names.length === 0) await loadScript("input", sqlTextOf(await buffer(process.stdin)), loading);
+  if (names.length === 0) await loadScript("input", savedText(await buffer(process.stdin)), loading);
   for (const path of listedFiles(".", names, JSON.parse(skipped), loading))
     await loadScript(path, sqlTextAt(path), loading);
 } catch (error) {
