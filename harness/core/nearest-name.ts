@@ -1,4 +1,8 @@
-/** Finds the known name that a mistyped name was most likely meant to be. */
+/**
+ * Finds the known name that a mistyped name was most likely meant to be.
+ *
+ * `didyoumean2` counts two swapped letters as two edits. So it either misses `prot`, or suggests `port` for `host`.
+ */
 
 /** A longer text is not a mistyped name, and would be slow to compare. */
 const NAME_CHARACTERS_MAX = 500;

@@ -1,4 +1,9 @@
-/** Chooses the proxy for a URL from the variables that curl reads. */
+/**
+ * Chooses the proxy for a URL from the variables that curl reads.
+ *
+ * `proxy-from-env` would send requests to a proxy that curl avoids: it ignores a subnet in `NO_PROXY`, and does not
+ * apply `shop.test` there to `api.shop.test`.
+ */
 
 import { BlockList, isIP } from "node:net";
 import { unescape as percentDecoded } from "node:querystring";

@@ -1,4 +1,9 @@
-/** Splits a pasted command into words, as a POSIX shell or cmd.exe does. It runs nothing. */
+/**
+ * Splits a pasted command into words, as a POSIX shell or cmd.exe does. It runs nothing.
+ *
+ * `shlex` gives the same word for `"$TOKEN"` and `'$TOKEN'`, and `shell-quote` drops the braces of `"${key}"`. Neither
+ * reads the command that Chrome copies for cmd.exe.
+ */
 import { Failure } from "../../core/fail.ts";
 
 const PART = /\$'((?:\\.|[^'\\])*)'|'([^']*)'|"((?:\\.|[^"\\])*)"|\\(.)|(\$\w+|\$\{\w+\})|(['"])/gs;

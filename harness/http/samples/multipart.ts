@@ -1,6 +1,9 @@
 /**
  * A target file has no setting for multipart forms. So such a body is written as text, and its fields are found by
  * patterns.
+ *
+ * `FormData` cannot write that text: its boundary is random, and it turns a field with a type into a file. Nor does it
+ * tell where a field is in the text.
  */
 import type { KeyPlace } from "./key-place.ts";
 

@@ -21,6 +21,11 @@ test("a command prints its rows as a JSON list, as lines of JSON, or as CSV", as
   expect(rowsIn("operation,note\n")).toEqual({ columns: ["operation", "note"], rows: [] });
 });
 
+test("two equal rows stay two if a bare field begins with a quote", () => {
+  const row = { operation: "a", note: '"x' };
+  expect(rowsIn('operation,note\na,"x\na,"x\n').rows).toEqual([row, row]);
+});
+
 test("the command gets the names of the environment's databases", async () => {
   expect((await read("printf 'operation\\n${postgres}\\n'")).rows).toEqual([{ operation: "postgres://here" }]);
 });

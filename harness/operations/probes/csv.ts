@@ -1,6 +1,8 @@
 /**
  * Reads CSV (RFC 4180): fields may be in quotes, and then contain commas, lines, and doubled quotes. A quote within a
  * bare field is text, as `psql --no-align` prints it.
+ *
+ * `csv-parse` cannot read such output: it joins two rows that each have the field `"x`, and so hides a duplicate.
  */
 import { afterQuotes, nextMatch } from "../../core/quoted.ts";
 

@@ -1,4 +1,8 @@
-/** Replaces each `$ref` of a document with what it points to. Nothing is copied, so a large document stays small. */
+/**
+ * Replaces each `$ref` of a document with what it points to. Nothing is copied, so a large document stays small.
+ *
+ * `json-schema-ref-parser` rejects a document in which one `$ref` points to nothing, and drops the keys beside it.
+ */
 import { unescape as percentDecoded } from "node:querystring";
 import { isMap, stepsOf } from "../../core/json.ts";
 

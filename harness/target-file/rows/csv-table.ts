@@ -1,4 +1,9 @@
-/** Reads CSV as spreadsheets save it. Error messages never show a cell, because it may hold a token. */
+/**
+ * Reads CSV as spreadsheets save it. Error messages never show a cell, because it may hold a token.
+ *
+ * `csv-parse` splits the rows. Its `columns` and `delimiter_auto` cannot find the header: they refuse a title above it,
+ * and a single column with `1,50`. They also keep a row of totals, which would be sent as a request.
+ */
 
 import { CsvError, parse } from "csv-parse/sync";
 import { counted } from "../../core/counted.ts";

@@ -1,4 +1,9 @@
-/** The names and the syntax of env files, in the forms that dotenv libraries and shells accept. */
+/**
+ * The names and the syntax of env files, in the forms that dotenv libraries and shells accept.
+ *
+ * `util.parseEnv` and `dotenv` cut `A=pa#ss` at the `#`, and miss `A` in `declare -x A="b"`. A secret that is misread
+ * would not be hidden.
+ */
 
 export const ENV_FILE = /^\.env([._-][\w.-]+)?$|^[\w.-]+\.env$|^\.flaskenv$|^env[._-](example|sample|template)$/;
 /** A variable that selects the settings for development, tests, or production. */
