@@ -46,8 +46,6 @@ export interface RivalSetup {
    * a request cannot reach the limit.
    */
   readonly edit?: StoredEdit;
-  /** Only in plans that release 0.10.0 saved: the one database value to set. Later releases use `edit`. */
-  readonly cell?: RowAt & { readonly column: string; readonly value: number };
   /** The race needs new aliases for its tokens or ids in each play, because the service caches by them. */
   readonly aliases?: "customers" | "objects";
   /** The rival names an object that the anchor creates, so it takes that id from the anchor's response in each play. */

@@ -78,6 +78,8 @@ export async function prepare(route: JourneyRoute, plans: readonly TrialPlan[]):
     for (const name of steps.flatMap(membersIn)) if (!requests.has(name)) join(route, named(known, name));
     if (plan.isOfRules && !checkpoints.has(story))
       throw new Failure("usage", `only a whole run reaches the state ${story}: run all of it again`);
+    if (expects.length > 0 && story !== undefined && !checkpoints.has(story))
+      throw new Failure("usage", `the journey no longer reaches the state ${story}: run all of it again`);
     for (const sequence of expects) await baselines.of(sequence, plan);
     if (isInJob(plan) && steps[0]?.do === "overtake" && new Set(steps[0].members).size === 2)
       await playBeforeJob(route, steps[0].members, plan);

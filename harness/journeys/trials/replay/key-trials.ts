@@ -22,17 +22,6 @@ export async function prepareKeyTrials(route: JourneyRoute, saved: TrialPlan): P
   for (const plan of hasOwnKey(route) ? planners : []) {
     const hasStart = saved.start !== undefined || route.checkpoints.has(saved.story);
     if (hasStart && members.every((member) => route.requests.has(member))) return;
-    const same = (await plan(route)).find(({ steps }) => steps.flatMap(membersIn).at(-1) === members.at(-1));
-    if (same === undefined || saved.start !== undefined || saved.story === undefined) continue;
-    // An earlier release may have saved the trial with another name for its starting checkpoint. Register the matching
-    // checkpoint of this run under that name.
-    const isAfterFirst = members.length === 1 && same.steps.length > 1;
-    const checkpoint = isAfterFirst ? await afterRequest(route, same) : route.checkpoints.get(same.story);
-    if (checkpoint) route.checkpoints.set(saved.story, checkpoint);
+    await plan(route);
   }
-}
-
-async function afterRequest({ name, plays }: JourneyRoute, plan: TrialPlan) {
-  await plays.send({ ...plan, kind: "clean" }, (play) => play.send([name], 0));
-  return plays.keepAs(`${plan.story} and ${name}`);
 }

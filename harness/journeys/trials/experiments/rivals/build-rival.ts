@@ -7,7 +7,6 @@ import { onceFor } from "../../../../core/once-for.ts";
 import { sequenceTrial } from "../../../plans/route-plans.ts";
 import type { Play } from "../../../play/play.ts";
 import type { RouteRun } from "../../../play/route-run.ts";
-import { withCells } from "../../../play/state/checkpoint.ts";
 import type { JourneyRequest } from "../../../record/journey-requests.ts";
 import type { JourneyRoute } from "../../journey-route.ts";
 import { isJobApart } from "./apart-jobs.ts";
@@ -75,21 +74,12 @@ async function playSetup(route: JourneyRoute, play: Play, setup: Setup): Promise
     else if (exchange) sent.push(exchange);
   }
   if (leftJobs.length > 0) await route.target.waits.settle(route.learnt.quietMs, route.target.polls.jobPeriodMs);
-  const lack = problemOfSource(action) ?? (await writeCell(route, setup));
+  const lack = problemOfSource(action);
   if (lack) return { ...built, problem: lack };
   client.renewAction();
   const { exchange, problem } = await sendAction(route, play, action, client.copyOf(action));
   const words = problem && [...[...failed.values()].slice(0, 1), problem].join(", and then ");
   return { ...built, ...(exchange && { rival: exchange }), ...(words && { problem: words }) };
-}
-
-/** Sets the cell that the race needs, such as a stock of 1, if `setup` names one. Returns a message if that fails. */
-async function writeCell(route: JourneyRoute, { anchor, cell }: Setup): Promise<string | undefined> {
-  if (cell === undefined) return undefined;
-  const row = recordingOf(route).rowAt(recordingOf(route).named(anchor), cell);
-  const isWritten =
-    row && (await route.target.state.edit((now) => withCells(now, row, { [cell.column]: String(cell.value) })));
-  return isWritten ? undefined : `${cell.place}.${cell.column} could not be set to ${cell.value}`;
 }
 
 /**

@@ -27,7 +27,7 @@ export function joinRival(route: JourneyRoute, built: BuiltRival, sent: JourneyR
   const { requests, checkpoints, plays } = route;
   const [recording, { setup, client }] = [recordingOf(route), built];
   const [anchor, action] = [recording.named(setup.anchor), recording.named(setup.action)];
-  const isEdited = setup.cell !== undefined || setup.edit !== undefined;
+  const isEdited = setup.edit !== undefined;
   const hasOwnState = built.sent.length > 0 || isEdited;
   const isRecorded = sent.request === action.request && !hasOwnState && !setup.followsAnchor;
   const name =
@@ -104,7 +104,7 @@ export async function prepareRival(
 }
 
 function wordsOf(route: JourneyRoute, { setup, sent: steps }: BuiltRival, { key }: JourneyRequest): string {
-  const { isNewCustomer, customerOf, aim, amount, cell, hasOtherValues, followsAnchor } = setup;
+  const { isNewCustomer, customerOf, aim, amount, hasOtherValues, followsAnchor } = setup;
   const isBorrowed = customerOf !== undefined && customerOf !== setup.anchor;
   const words = [
     isNewCustomer && "as a new user",
@@ -112,7 +112,6 @@ function wordsOf(route: JourneyRoute, { setup, sent: steps }: BuiltRival, { key 
     aim || followsAnchor ? "for the same object" : customerOf === setup.anchor && "for the same user",
     hasOtherValues && "with other values",
     amount && `with the ${amount.field} ${amount.to}`,
-    cell && `with ${cell.place}.${cell.column} set to ${cell.value}`,
     setup.edit?.words,
   ].filter(Boolean);
   const hasNewKey = key !== recordingOf(route).named(setup.action).key;
