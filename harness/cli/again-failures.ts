@@ -2,7 +2,8 @@
 
 import { existsSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
-import { type FailureList, type OpenFailure, openFailures } from "../api/failures/open-failures.ts";
+import type { OpenFailure } from "../api/failures/failure-list.ts";
+import { type FailureList, openFailures } from "../api/failures/open-failures.ts";
 import { type RecordedViolation, recordedViolation } from "../api/failures/recorded-violation.ts";
 import { type SavedFailure, savedFailureOf, savedRoutes } from "../api/failures/saved-failures.ts";
 import { readReport, readWholeReport } from "../api/reports/report-file.ts";
@@ -19,7 +20,7 @@ import type { ToldCause } from "../report/reporters/failures/told-causes.ts";
 import { findingOf, findingWith } from "../report/reporters/findings.ts";
 
 export interface Listed {
-  readonly failure: Pick<OpenFailure, "finding" | "violation" | "message" | "headline">;
+  readonly failure: Pick<OpenFailure, "finding" | "violation" | "headline">;
   /** The report of its run. */
   readonly path: string;
   /** A `Failure` if its target is gone or has changed. */
@@ -114,7 +115,8 @@ async function listedViolation(first: string, named: string, given: GivenAgain, 
   const path = folder === "" ? first : join(dirname(first), folder, "report.json");
   const replay = await recordedViolation(path, id, given);
   const { report, violation } = replay;
-  const failure = { violation: id, message: violation.message, headline: findingWith(report, id)?.headline };
+  const { id: finding = id, headline = violation.message } = findingWith(report, id) ?? {};
+  const failure = { finding, violation: id, headline };
   // The history beside a renamed copy may belong to a later run.
   const hasHistory = basename(path) === "report.json" && existsSync(historyBeside(path));
   const saved = hasHistory && !isAlone ? savedFailureOf(replay, await routesBeside(path, replay)) : undefined;

@@ -17,9 +17,9 @@ export async function recheckedFinding(outcome: Outcome, saved?: Listed): Promis
 }
 
 async function savedFinding({ failure, path }: Listed): Promise<ReportedFinding> {
-  const { finding, violation, message, headline = message } = failure;
+  const { finding, violation, headline } = failure;
   // If the report cannot be read, the outcome already says why.
   const report = await readReport(path).catch(() => undefined);
   const found = report && findingWith(report, violation);
-  return found ?? { id: finding ?? violation, state: "new", headline, routes: [], statements: [] };
+  return found ?? { id: finding, state: "new", headline, routes: [], statements: [] };
 }

@@ -93,7 +93,7 @@ async function recheck(wanted: Wanted, options: Options): Promise<number> {
       if (signal.aborted) return exitCodes.interrupted;
       for (const [index, outcome] of found.outcomes.entries()) {
         const { failure, open } = together[index] ?? {};
-        const { state, lines, headline = failure?.headline ?? failure?.message ?? "" } = outcome;
+        const { state, lines, headline = failure?.headline ?? "" } = outcome;
         const finding = options.json && (await recheckedFinding(outcome, together[index]));
         if (finding) findings.push(finding);
         if (!options.json) process.stdout.write(text.outcome({ state, lines: [escaped(headline), ...lines] }));

@@ -6,7 +6,7 @@ import { sequenceSchema } from "../model/run/sequence.ts";
 export const reportedSequence = z.strictObject({
   /** A description of each step. The last one describes the retries that end every sequence. */
   steps: z.array(z.string()),
-  /** What `replay` runs: this sequence, and any that ran beside it. */
+  /** What `again` runs: this sequence, and any that ran beside it. */
   batch: z.array(sequenceSchema).min(1),
   /** How often the sequence was repeated alone, and how often it failed again. Absent in a replay. */
   again: z.strictObject({ times: z.int(), failed: z.int() }).optional(),

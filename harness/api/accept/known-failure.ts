@@ -20,11 +20,19 @@ export function withKnownFailure(
   { id, title }: ToldCause,
   note = title,
 ): string {
-  const { failures: all, tried, routes, checked } = knownFileOf(reportsIn(report));
+  const { format, failures: all, tried, routes, checked } = knownFileOf(reportsIn(report));
   const failures = all.filter(({ finding }) => finding === id).map((one) => ({ note, ...one }));
   const ofFailures = <Value>(byRoute: Record<string, Value> = {}) =>
     Object.fromEntries(Object.entries(byRoute).filter(([route]) => failures.some((one) => one.operation === route)));
-  const added: KnownFile = { format: 1, failures, tried: ofFailures(tried), routes: ofFailures(routes), checked };
+  const inconclusive = { scenarios: [], reasons: [] };
+  const added: KnownFile = {
+    format,
+    failures,
+    tried: ofFailures(tried),
+    routes: ofFailures(routes),
+    inconclusive,
+    checked,
+  };
   if (text === undefined) return knownFileText(knownFileOf([added]));
   return withCommentsOf(text, knownFileText(knownFileOf([knownIn(path, text), added])));
 }

@@ -30,8 +30,7 @@ export async function openReportsAt(path: string): Promise<readonly Report[]> {
 async function withOpenFailures(path: string): Promise<Report> {
   const file = await readReport(path);
   const fixed = await fixedFailuresOf(file);
-  for (const { headline, message } of fixed)
-    warn(`left out, because \`again\` found it fixed: ${escaped(headline ?? message)}`);
+  for (const { headline } of fixed) warn(`left out, because \`again\` found it fixed: ${escaped(headline)}`);
   const violations = toldCauses(file)
     .filter(({ lead }) => fixed.some(({ violation }) => violation === lead.id))
     .flatMap(({ lead, others }) => [lead, ...others]);

@@ -8,7 +8,6 @@ import { constants } from "node:fs";
 import { copyFile, mkdir, readdir, readFile, rm } from "node:fs/promises";
 import { join, resolve } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
-import { z } from "zod";
 import { Failure, messageOf } from "../../core/fail.ts";
 import { type NewContent, replaceFiles } from "../../core/replace-files.ts";
 import { warn } from "../../core/warning.ts";
@@ -18,6 +17,7 @@ import type { Report, ReportedViolation } from "../../report/report.ts";
 import { shownFailure } from "../../report/reporters/failures/shown-failure.ts";
 import { toldCauses } from "../../report/reporters/failures/told-causes.ts";
 import { headlineOf } from "../../report/reporters/html/headline.ts";
+import { failuresIn, type OpenFailure } from "./failure-list.ts";
 
 const ROOT = join(".idemproof", "failures");
 const LIST = "open.json";
@@ -26,22 +26,6 @@ const FIXED_LIST = "fixed.json";
 const FILES = ["history.ndjson", "report.json", "report.html"];
 /** Waits up to 30 s for the lock. That is enough on a busy machine, because a run holds it for milliseconds. */
 const LOCK = { triesMax: 600, pauseMs: 50 };
-
-const openFailure = z.strictObject({
-  /** The id of its finding. Absent in files of older releases. */
-  finding: z.string().optional(),
-  violation: z.string(),
-  invariant: z.string(),
-  message: z.string(),
-  /** The report's first line. Absent in files of older releases. */
-  headline: z.string().optional(),
-  /** Identifies the cause by its repair, or else by its invariant and trigger. Absent in files of older releases. */
-  cause: z.string().optional(),
-  /** The folder with the copied evidence, beside the list. */
-  run: z.string(),
-});
-
-export type OpenFailure = z.output<typeof openFailure>;
 
 /** The failures of one target, and the folder of their list. */
 export interface FailureList {
@@ -60,7 +44,7 @@ export async function keepFailures(report: Report, reports: string, excerpts: re
 }
 
 /**
- * Copies the evidence of a failed run, and adds its causes to the open failures. Replaces older entries with the same
+ * Copies the evidence of a failed run, and adds its causes to the open failures. Replaces the entries with the same
  * cause.
  */
 async function keep(report: Report, reports: string, excerpts: readonly Excerpt[]): Promise<void> {
@@ -89,9 +73,9 @@ async function keep(report: Report, reports: string, excerpts: readonly Excerpt[
   });
   await using _ = await lock(directory);
   const before = await listIn(directory);
-  // `again` checks all trials of a journey's failure, so an older entry for one of them is not needed.
+  // `again` checks all trials of a journey's failure, so an entry for only one of them is not needed.
   const joined = causes.flatMap(({ others }) => others.filter(({ route }) => route)).map(causeOf);
-  const isReplaced = (old: OpenFailure) => joined.includes(old.cause ?? "") || found.some((one) => replaces(one, old));
+  const isReplaced = (old: OpenFailure) => joined.includes(old.cause) || found.some((one) => replaces(one, old));
   const failures = [...found, ...before.filter((old) => !isReplaced(old))];
   replaceFiles([listFile(directory, failures)]);
   // Deletes the evidence that no entry refers to any more. Otherwise the folder would grow with every run.
@@ -105,8 +89,7 @@ function causeOf({ invariant, advice, trigger, route }: ReportedViolation): stri
 }
 
 function replaces(one: OpenFailure, old: OpenFailure): boolean {
-  if (one.finding === old.finding) return true;
-  return old.cause === undefined ? one.invariant === old.invariant : one.cause === old.cause;
+  return one.finding === old.finding || [one.cause, one.invariant].includes(old.cause);
 }
 
 /** The lists of all targets that have open failures. */
@@ -155,7 +138,7 @@ async function listIn(directory: string, name = LIST): Promise<readonly OpenFail
   const path = join(directory, name);
   const text = await readFile(path, "utf8").catch(() => "[]");
   try {
-    return z.array(openFailure).parse(JSON.parse(text));
+    return failuresIn(text);
   } catch (error) {
     const advice = "Remove the file to begin a new list";
     throw new Failure("usage", `${path}: found no list of failures (${messageOf(error)}). ${advice}`, { cause: error });

@@ -42,8 +42,8 @@ export function isUnrelated(violation: ReportedViolation, all: readonly SavedCau
 }
 
 /**
- * Whether the same trial still causes all or part of the earlier harm. For older reports, compares only the kind of
- * trial and the affected places, such as tables.
+ * Whether the same trial still causes all or part of the earlier harm. If a failure has no named trial, compares only the
+ * kind of trial and the affected places, such as tables.
  */
 export function isSameFailure(now: FailedRoute, then: FailedRoute): boolean {
   if (now.name !== then.name) return false;
