@@ -11,6 +11,7 @@ import { type Contract, extendContract } from "../model/target/contract.ts";
 import { keepSecret } from "../model/target/secrets.ts";
 import { keepProgramSecrets } from "../target-file/env-secrets.ts";
 import { withEnvironment } from "../target-file/environment-values.ts";
+import { refuseLaterFormat } from "../target-file/later-format.ts";
 import type { Mistake } from "../target-file/mistake.ts";
 import { contractRules } from "../target-file/rules/contract-rules.ts";
 import { asMeant } from "../target-file/schema/as-meant.ts";
@@ -35,6 +36,7 @@ export async function readClient(path: string | undefined, choices: ClientChoice
   const file = await fileAt(path, "client");
   const source = new YamlSource(await textIn(file, "client"));
   if (source.value === undefined) throw failureOf(file, source.problems, "client");
+  refuseLaterFormat(file, source.value);
   if (isMap(source.value) && ("operations" in source.value || "deliveries" in source.value)) {
     throw new Failure(
       "usage",

@@ -21,6 +21,7 @@ import { ROUTE_ANSWERS, SCOPED_EXAMPLES, scopeOf } from "../model/target/route-a
 import type { SavedState } from "../model/target/saved-state.ts";
 import type { SavedUnreached } from "../model/target/service-routes.ts";
 import type { TargetFile } from "../model/target/target.ts";
+import { laterFormatIn } from "./later-format.ts";
 import type { Mistake } from "./mistake.ts";
 import { readStates, STATES_KEY } from "./saved-states.ts";
 import { readUnreached, UNREACHED_KEY } from "./saved-unreached.ts";
@@ -45,7 +46,7 @@ interface Snapshot {
   /** The saved effects, keyed by `plainRoute`. */
   readonly saved: Record<string, readonly SavedRepeat[]>;
   accepted?: Record<string, true>;
-  /** Missing in snapshots that earlier releases wrote. */
+  /** Without this line, a run guesses which tables are logs. */
   logs?: readonly string[];
   states?: Record<string, readonly SavedState[]>;
   /** For a recorded test suite: the routes with a request that cannot be replayed. */
@@ -103,6 +104,8 @@ export function parseSnapshot(text: string): Snapshot {
   const snapshot: Snapshot = { answers: {}, saved: {}, problems };
   const lines = source.value ?? {};
   if (!isMap(lines)) return { ...snapshot, problems: [`1: found no map, expected a line for each route, ${EXAMPLE}`] };
+  const later = laterFormatIn(lines);
+  if (later) return { ...snapshot, problems: [`${source.positionOf(["format"], true).line}: ${later}`] };
   for (const [key, value] of Object.entries(lines)) {
     if (STATES_KEY.test(key)) {
       const read = readStates(source, key, value);

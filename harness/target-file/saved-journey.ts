@@ -3,6 +3,7 @@ import { suggestion } from "../core/nearest-name.ts";
 import { namesIn } from "../core/placeholder.ts";
 import { REQUESTS_MAX, type SavedStep, savedJourney } from "../model/target/journeys.ts";
 import { withEnvironment } from "./environment-values.ts";
+import { refuseLaterFormat } from "./later-format.ts";
 import type { Mistake } from "./mistake.ts";
 import { asMeant } from "./schema/as-meant.ts";
 import { formOf } from "./schema/form.ts";
@@ -15,6 +16,7 @@ import { YamlSource } from "./text/yaml-source.ts";
 export async function readSavedJourney(path: string): Promise<readonly SavedStep[]> {
   const source = new YamlSource(await textIn(path, "journey"));
   if (source.value === undefined) throw failureOf(path, source.problems, "journey");
+  refuseLaterFormat(path, source.value);
   const form = formOf(savedJourney);
   const value = savedJourney.safeParse(source.value).success ? source.value : asMeant(source.value, form);
   const parsed = savedJourney.safeParse(value);

@@ -14,11 +14,11 @@ import { isLongEnough, keepSecret } from "../model/target/secrets.ts";
 import type { DescribedTarget } from "../model/target/target.ts";
 import { requestsIn, withoutTestedRoutes } from "../model/target/untested.ts";
 import { withAnyRequests, withCommandsAsRequests, withScheduledCommands } from "./commands.ts";
-import { withCommentedGuesses } from "./commented-guesses.ts";
 import { keepTargetSecrets } from "./env-secrets.ts";
 import { withEnvironment } from "./environment-values.ts";
 import { withForms } from "./forms.ts";
 import { journeyRules, withPlayers } from "./journeys.ts";
+import { refuseLaterFormat } from "./later-format.ts";
 import { lineOf, type Mistake } from "./mistake.ts";
 import { PARTS, type Part, partOf, partsIn } from "./parts.ts";
 import { emptySnapshotWarnings, withSnapshots } from "./route-snapshot.ts";
@@ -39,6 +39,7 @@ import { type FileKind, fileAt, textIn } from "./text/file-text.ts";
 import { otherKindOf } from "./text/foreign-text.ts";
 import { type PlacedProblem, YamlSource } from "./text/yaml-source.ts";
 import { unusedKeyWarnings } from "./unused-keys.ts";
+import { withCommentedGuesses } from "./upgrade/commented-guesses.ts";
 
 /** The most mistakes to list. The earliest in the file are kept, because they should be fixed first. */
 const MISTAKES_LISTED_MAX = 50;
@@ -56,6 +57,7 @@ export async function readTarget(path: string): Promise<DescribedTarget> {
   const source = new YamlSource(text);
   const problems = [...source.problems];
   if (source.value === undefined) throw failureOf(file, problems);
+  refuseLaterFormat(file, source.value);
   const target = check(withCommentedGuesses(source, text), dirname(resolve(file)), part);
   for (const mistake of [...foldedRules(source), ...("mistakes" in target ? target.mistakes : [])]) {
     // Skip a name with a non-breaking space, because that space was already reported.

@@ -13,7 +13,7 @@ import { signSchema } from "./signature.ts";
 const REPEAT_EFFECTS = ["same-response", "changes-nothing", "refused", "server-error", "runs-again"] as const;
 export type RepeatEffect = (typeof REPEAT_EFFECTS)[number];
 
-/** A replay that also has the status of the first response. Older snapshots only say `same response`. */
+/** A replay that also has the status of the first response. `same response` says nothing about the status. */
 export const SAME_STATUS = "same-response-and-status";
 /** What a snapshot can say about a repeat. */
 export const SAVED_REPEATS = [SAME_STATUS, ...REPEAT_EFFECTS] as const;
@@ -219,13 +219,13 @@ export type JourneyFile = z.output<typeof journey> & {
    * request again. Keyed by `plainRoute`.
    */
   readonly accepted?: Readonly<Record<string, true>>;
-  /** From the snapshot file: the states of each object. Earlier releases did not save them. */
+  /** From the snapshot file: the states of each object. */
   readonly states?: Readonly<Record<string, readonly SavedState[]>>;
-  /** From the snapshot file: the tables and columns that count as logs. Earlier releases did not save them. */
+  /** From the snapshot file: the tables and columns that count as logs. */
   readonly logs?: readonly string[];
   /** From the snapshot file of a test suite: the routes with a recorded request that is known to fail when replayed. */
   readonly notReplayed?: readonly string[];
-  /** From the snapshot file: the writing routes that no test sends. Earlier releases did not save them. */
+  /** From the snapshot file: the writing routes that no test sends. */
   readonly unreached?: SavedUnreached;
 };
 

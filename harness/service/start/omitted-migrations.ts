@@ -18,11 +18,10 @@ import {
 } from "./migration-files.ts";
 import { SQL_LOADER } from "./sql-command.ts";
 import type { TargetStart } from "./target-command.ts";
+import { withoutFilteredLists } from "./upgrade-migration-lists.ts";
 
 const FILE_ENDING = /\.(sql|[cm]?[jt]s|py|sh)$|\/[^/]*\*$/;
 const DIALECT = /[._-](mysql|mariadb|postgres(?:ql)?|pg|sqlite3?|mssql)[._-]/i;
-/** Older target files list a folder, and drop each name that looks like an undo file. */
-const FILTERED_LIST = /\bls (\S+) \| grep -Eiv '([^']+)'(?: \| grep -Fxv((?: -e \S+)+))?/g;
 const LOADER_ARGUMENTS = new RegExp(`(?<=${SQL_LOADER} +\\S+ )[^;&|\\n]+`, "g");
 
 export function checkMigrations(start: TargetStart, directory: string): void {
@@ -48,12 +47,8 @@ function omittedMigrations(start: TargetStart, directory: string): readonly stri
   const commands = [migrationOf(start)?.command, start.prepare, start.seed, start.command].join("\n");
   const folders = [...commands.matchAll(/\bcd +["']?([^\s"';&)]+)/g)].map(([, one = ""]) => resolve(directory, one));
   const findAnywhere = (word: string) => [directory, ...folders].flatMap((base) => find(word, base));
-  const listed = [...commands.matchAll(FILTERED_LIST)].flatMap(([, pattern = "", filter = "", names = ""]) => {
-    const dropped = names.split(" -e ").slice(1).flatMap(findAnywhere);
-    const isFiltered = (path: string) => orElse(() => new RegExp(filter, "i").test(path), false);
-    return findAnywhere(pattern).filter((path) => !isFiltered(path) && !dropped.includes(path));
-  });
-  const named = [...listed, ...fileWordsIn(commands.replaceAll(FILTERED_LIST, "")).flatMap(findAnywhere)];
+  const { listed, rest } = withoutFilteredLists(commands, findAnywhere);
+  const named = [...listed, ...fileWordsIn(rest).flatMap(findAnywhere)];
   // The loader itself accounts for each file of a folder.
   const loaded = (commands.match(LOADER_ARGUMENTS) ?? [])
     .flatMap((line) => line.match(/[^\s"']+/g) ?? [])

@@ -47,7 +47,7 @@ export function copiedSpaces(value: unknown, path: Path = []): readonly Mistake[
     if (!["command", "install", "migrate", "prepare", "seed", "sql"].includes(name)) return [];
     const problem = copiedIn(value);
     if (problem === SPACE && ["command", "prepare", "sql"].includes(name)) return [{ path, problem }];
-    // Only warn, because `echo “done”` works and earlier releases accept it.
+    // Only warn, because `echo “done”` works.
     if (problem !== null) warn(lineOf({ path, problem }));
     return [];
   }

@@ -121,8 +121,7 @@ async function secondUse(route: JourneyRoute, explored: Explored, transition: Tr
   if (forbidden) return [{ explorer, transition, byDefault: "failure", bound: forbidden }];
   for (const found of secondBookingsOf(explorer, transition)) {
     const { earlier, moves, words, answer } = found;
-    // If this route has no `secondUse` setting, use that of the earlier request's route.
-    // Releases up to 0.9.0 applied one setting to both routes, and existing target files may rely on that.
+    // If this route has no `secondUse` setting, use that of the earlier request's route, so that one answer covers both.
     const setting = answerOf(route, "secondUse") ?? answerOf(route, "secondUse", earlier?.sent.route);
     const isForbidden =
       setting === "once"

@@ -9,7 +9,7 @@ import { variantOf } from "../states/steps.ts";
 import { REPEATS_MAX, untilRefused } from "./repeats.ts";
 
 /** One more than the usual 12 repeats, so that we see the refusal at a limit of 12, such as monthly instalments. */
-const STEPS_MAX = REPEATS_MAX.quick + 1;
+export const STEPS_MAX = REPEATS_MAX.quick + 1;
 
 /**
  * Repeats a request until a business rule stops it, such as "at most 12 instalments". Returns the state at that limit,
@@ -45,18 +45,7 @@ export async function atEndOfHeadroom(explorer: Explorer, from: State, step: Ste
   return state.path.slice(from.path.length).find(isEmpty)?.to ?? (end === "unsent" ? undefined : state);
 }
 
-/**
- * Repeats a request up to a limit that an earlier Idemproof release saved in the snapshot file. That format does not
- * say whether the limit was an empty stock or a business rule, so this function stops at whichever comes first.
- */
-export async function atOlderLimitOf(explorer: Explorer, from: State, step: Step): Promise<State | undefined> {
-  const { state, end } = await repeated(explorer, from, step, STEPS_MAX);
-  const lacking = state.path.slice(from.path.length + 1).find(({ raised }) => raised.length > 0);
-  if (lacking) return lastUsedUp(lacking.from, from, step, []) ?? lacking.from;
-  return end === "accepted" ? atEndOfHeadroom(explorer, from, step) : atLimitOf(explorer, from, step, true);
-}
-
-async function repeated(explorer: Explorer, from: State, step: Step, most: number) {
+export async function repeated(explorer: Explorer, from: State, step: Step, most: number) {
   let state = from;
   const { end } = await untilRefused(most, async () => {
     const transition = await explorer.take(state, step);
@@ -80,7 +69,7 @@ function hasHeadroom(state: State, from: State, { action }: Step, resources: rea
   return runsDown || now.some(([site, value]) => value > (before.get(site) ?? value) && value < most);
 }
 
-function lastUsedUp({ path }: State, from: State, step: Step, resources: readonly string[]): State | undefined {
+export function lastUsedUp({ path }: State, from: State, step: Step, resources: readonly string[]): State | undefined {
   return path.slice(from.path.length).findLast(({ to }) => isUsedUp(to, step, resources))?.to;
 }
 

@@ -3,19 +3,18 @@
  * It finds the requests that do more than when the snapshot was saved, and those that no longer book.
  */
 
-import { slotsIn } from "../../../../http/actions/templates.ts";
 import { hasEffect } from "../../../../model/run/object-states.ts";
-import { isNumeric, type StateChange } from "../../../../model/run/state-changes.ts";
+import type { StateChange } from "../../../../model/run/state-changes.ts";
 import type { SavedState, StepOutcome } from "../../../../model/target/saved-state.ts";
-import { isSpreadId } from "../../../play/state/spread-ids.ts";
-import { atEndOfHeadroom, atLimitOf, atOlderLimitOf } from "../limits/step-limits.ts";
+import { atEndOfHeadroom, atLimitOf } from "../limits/step-limits.ts";
 import type { Explorer, State, Transition } from "./explorer.ts";
-import { mayHaveRunOut, wasNoGuard } from "./false-guards.ts";
+import { wasNoGuard } from "./false-guards.ts";
 import { newWorkOf } from "./new-work.ts";
 import type { ObjectAction } from "./object-kinds.ts";
 import { savedResourcesOf } from "./saved-lines.ts";
 import type { Step } from "./steps.ts";
 import { FRESH, isProbe, MORE_ROOM, stepNamed, TO_LIMIT } from "./steps.ts";
+import { atUnnamedLimitOf, MORE_STOCK, mayHaveRunOut, raisedAnId } from "./upgrade-refusals.ts";
 
 export interface ChangedStep {
   readonly transition: Transition;
@@ -57,8 +56,6 @@ export interface SavedCheck {
   readonly unbooked: readonly ChangedStep[];
   readonly unchecked: readonly UnplayedLine[];
 }
-
-const MORE_STOCK = "either it has lost a guard, or the test has more stock or funds than for this older snapshot";
 
 /**
  * Goes to each state in the snapshot, and compares the outcome of each request there.
@@ -147,19 +144,6 @@ async function reach(explorer: Explorer, names: readonly string[]): Promise<Stat
   return state;
 }
 
-/**
- * Whether a request that the snapshot lists with too large an amount really had a changed id. An earlier Idemproof
- * release mistook some numeric ids for amounts, and increased them. The service then refused the request for its
- * unknown id, which does not show that it checks amounts.
- */
-function raisedAnId({ way, action: { request } }: Step): boolean {
-  if (way !== "huge" && way !== "above") return false;
-  const numbers = slotsIn(request.request).filter(
-    ({ kind, value }) => (kind === "field" || kind === "query") && isNumeric(value),
-  );
-  return numbers.length > 0 && numbers.every(({ value }) => isSpreadId(request.before, value));
-}
-
 function whyUnsent(name: string, step: Step | undefined): Cause {
   // A GET counts as a step only if it writes. If the test no longer sends it at all, lost-routes.ts reports that.
   if (step === undefined && name.startsWith("GET ")) return { kind: "stricter", cause: `\`${name}\` no longer writes` };
@@ -187,7 +171,11 @@ async function follow(explorer: Explorer, from: State, name: string): Promise<St
   if (!name.endsWith(TO_LIMIT)) return (await explorer.take(from, step))?.to;
   if (name.includes(MORE_ROOM) || !explorer.resources.get(step.action)?.sure.length)
     return atLimitOf(explorer, from, step, true);
-  return (savedResourcesOf(explorer, step.action).length > 0 ? atEndOfHeadroom : atOlderLimitOf)(explorer, from, step);
+  return (savedResourcesOf(explorer, step.action).length > 0 ? atEndOfHeadroom : atUnnamedLimitOf)(
+    explorer,
+    from,
+    step,
+  );
 }
 
 /**

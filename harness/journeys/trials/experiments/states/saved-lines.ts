@@ -40,7 +40,7 @@ export function savedStepsOf({ saved, kind }: SavedObject, action: ObjectAction)
   return [...names].flatMap((name) => stepNamed(kind, name) ?? []).filter((step) => step.action === action);
 }
 
-/** Lists the stocks and balances that the snapshot file names for a request. Earlier Idemproof releases saved none. */
+/** Lists the stocks and balances that the snapshot file names for a request. */
 export function savedResourcesOf(object: SavedObject, action: ObjectAction): readonly string[] {
   return savedStepsOf(object, action).flatMap(({ way, site }) => (way === "short" ? site : []));
 }

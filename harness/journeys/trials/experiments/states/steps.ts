@@ -25,10 +25,7 @@ export const TO_LIMIT = " up to its limit";
  * It means that the stock or balance was refilled, so that some other limit stopped the request.
  */
 export const MORE_ROOM = " with more room";
-/**
- * The suffix for a refusal in the snapshot that was tested with the object's current version.
- * A refusal without it may come from an earlier release, which also sent stale versions.
- */
+/** The suffix for a refusal in the snapshot that was tested with the object's current version. */
 export const FRESH = " with a fresh version";
 
 /** Variants of a request that occur only in saved failures, and never in the snapshot. */

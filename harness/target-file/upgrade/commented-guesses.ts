@@ -1,11 +1,11 @@
 /** Earlier releases of `init` marked the key that they guessed for a mock only with a comment. This reads that mark. */
 
 import { isDeepStrictEqual } from "node:util";
-import { isMap } from "../core/json.ts";
-import { GUESSED_KEY } from "../model/target/target-dependencies.ts";
-import { mapIn } from "./file-value.ts";
-import { withDottedKeys } from "./schema/dotted-keys.ts";
-import type { YamlSource } from "./text/yaml-source.ts";
+import { isMap } from "../../core/json.ts";
+import { GUESSED_KEY } from "../../model/target/target-dependencies.ts";
+import { mapIn } from "../file-value.ts";
+import { withDottedKeys } from "../schema/dotted-keys.ts";
+import type { YamlSource } from "../text/yaml-source.ts";
 
 const MARK = /^\s*# a guess\. If the provider ignores that header/;
 

@@ -1,8 +1,8 @@
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import { temporaryFiles } from "../dev/testing/temporary-files.ts";
-import { withSetting } from "./edit-setting.ts";
-import { readTarget } from "./target-file.ts";
+import { temporaryFiles } from "../../dev/testing/temporary-files.ts";
+import { withSetting } from "../edit-setting.ts";
+import { readTarget } from "../target-file.ts";
 
 const MARK = "    # a guess. If the provider ignores that header, replace `key` with `ignoresKeys: true`\n";
 const OF_INIT = `name: shop
