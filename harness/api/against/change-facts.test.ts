@@ -92,6 +92,18 @@ test("a failure whose repair is that of an old bug does not lead the failures of
   expect(leadsBeside([old])).toEqual(["POST /b"]);
 });
 
+test("a repeat that was safe leads the failures of a changed line", () => {
+  const tipsOf = (length: number) => Array.from({ length }, () => row("tips", { amount: "500" }));
+  const race = { ...raced("POST /a", "tips", 2, [8, 9]), changes: { once: tipsOf(1), actual: tipsOf(2) } };
+  const repeat = raced("POST /b", "notes", 2, [9]);
+  const leadWith = (facts: Partial<RouteSketch>) =>
+    findingsIn(compared([], [race, { ...repeat, trial: { kind: "repeat" }, ...facts }], [9])).map(
+      (one) => one.headline,
+    );
+  expect(leadWith({})).toEqual([expect.stringMatching(/^POST \/a/)]);
+  expect(leadWith({ wasSafe: "refused" })).toEqual([expect.stringContaining("POST /b: was safe, now runs again")]);
+});
+
 test("what the branch has lost replaces the guessed repair in each format", () => {
   const report = compared([raced("POST /a", "tips", 1, [2], `${READ} for update`)], [raced("POST /a", "tips", 2)]);
   for (const view of viewsOf(report))

@@ -1,5 +1,6 @@
 /** With `--against`, a new failure speaks about the change: it names a changed line, and what the base does otherwise. */
 
+import { byRanks } from "../../core/by-ranks.ts";
 import { grouped } from "../../core/grouped.ts";
 import { lineText, type Source, type SourceLine } from "../../core/source-line.ts";
 import type { BaseComparison } from "../../model/run/base-comparison.ts";
@@ -33,9 +34,11 @@ export function asNewFailures(clusters: readonly Cluster[], against: BaseCompari
       against.failures.some(({ operation, trial }) => operation === route.name && trial === route.identity?.name) &&
       !reported.route?.source?.some((line) => changed.has(lineText(line)));
     const place = source?.[0] && `${scopeOf(cluster)} ${lineText(source[0])}`;
-    return { cluster, source, place, isOfOldBug, severity: severityOf(route) };
+    // A promise of the snapshot that the change breaks says more about it than the races that follow from that.
+    const ranks = [Number(isOfOldBug), Number(route.regression === undefined), severityOf(route)];
+    return { cluster, source, place, ranks };
   });
-  placed.sort((one, other) => Number(one.isOfOldBug) - Number(other.isOfOldBug) || one.severity - other.severity);
+  placed.sort((one, other) => byRanks(one.ranks, other.ranks));
   return [...grouped(placed, (one) => one.place ?? one).values()].map((same) => {
     const [{ cluster, source }, ...joined] = same;
     const [lead, ...others] = cluster.members;
