@@ -11,6 +11,7 @@ import { Reaper } from "../../service/process/reaper.ts";
 import { serviceDirectory } from "../../service/sandbox/copy-extent.ts";
 import { runStep } from "../../service/start/start-step.ts";
 import { targetCommand } from "../../service/start/target-command.ts";
+import { readTarget } from "../../target-file/target-file.ts";
 import type { TargetPart } from "../target/target-parts.ts";
 import { BaseService } from "./base-service.ts";
 
@@ -19,11 +20,12 @@ const PYTHON_MAIN = 'import time\nfrom shop.routes.tips import WORD\nprint("says
 const IGNORED = { ".gitignore": "node_modules\ndist\n" };
 
 /** Starts the base as a replica, and returns the word that it prints. */
-async function wordOfBase({ target }: { readonly target: Target }): Promise<string> {
+async function wordOfBase(part: { readonly target: Target }, see = (_: Target): unknown => 0): Promise<string> {
   const logs = await temporaryFiles();
   const options = { logs, signal: new AbortController().signal, onStep: () => undefined };
-  await using service = new BaseService({ target } as TargetPart, "main", options);
+  await using service = new BaseService(part as TargetPart, "main", options);
   return await service.run(async (base) => {
+    see(base);
     await using reaper = new Reaper();
     const start = { ...(base.file.start as NonNullable<typeof base.file.start>), env: {} };
     const given = { start, directory: serviceDirectory(base), secrets: [] };
@@ -86,6 +88,29 @@ test("the base is refused if an ES module imports the user's changed file", asyn
   request.commit();
   request.write({ "word.mjs": 'export default "branch";' });
   await expect(wordOfBase(request)).rejects.toMatchObject(refusal("the branch's word.mjs"));
+});
+
+test("the base is refused if its service loads a changed file that it got with the test", async () => {
+  const files = { "smoke.mjs": 'import "./test/word.js";', "test/word.js": 'module.exports = "base";' };
+  const request = await pullRequest({ ...files, "server.js": says('require(["./test", "word.js"].join("/"))') });
+  request.write({ "test/word.js": 'module.exports = "branch";' });
+  await expect(wordOfBase(request)).rejects.toMatchObject(refusal("test/word.js, which it got with the test"));
+});
+
+test("the base sends the keys of its calls where its own target file says", async () => {
+  const request = await pullRequest({ "server.js": says('"base"') });
+  const path = join(request.root, "target.yaml");
+  const file = JSON.parse(readFileSync(path, "utf8"));
+  const start = { ...file.start, env: { ...file.start.env, BANK: "${dependency.bank}" } };
+  const keyedBy = (header: string) =>
+    JSON.stringify({ ...file, start, dependencies: { bank: { key: { header }, respond: { "POST /payouts": {} } } } });
+  request.write({ "target.yaml": keyedBy("Idempotency-Key") });
+  request.commit();
+  request.write({ "target.yaml": keyedBy("X-Request-Id") });
+  const part = { target: await readTarget(path), source: { kind: "file", path } } as TargetPart;
+  let key: unknown;
+  await wordOfBase(part, ({ file }) => (key = file.dependencies?.["bank"]?.key));
+  expect(key).toMatchObject({ header: "Idempotency-Key" });
 });
 
 test("the base builds its own version of a package that pnpm has copied, also for the packages that use it", async () => {
