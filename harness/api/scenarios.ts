@@ -6,6 +6,7 @@ import { pathToFileURL } from "node:url";
 import { Failure } from "../core/fail.ts";
 import { suggestions } from "../core/nearest-name.ts";
 import type { Scenario } from "../model/run/scenario.ts";
+import { type Heading, JOURNEY } from "../model/run/test-choice.ts";
 import { withStoppingClients } from "../operations/plan/stopping-clients.ts";
 import { packageRoot } from "./package.ts";
 
@@ -20,12 +21,18 @@ export async function loadScenarios(
   return chosenAmong(await Promise.all(files.map(load)), only, except);
 }
 
+/** Adds the heading of journeys, to give every id that a report or `--only` may have. Sorted by id. */
+export function withJourney(scenarios: readonly Scenario[]): readonly Heading[] {
+  const before = scenarios.filter(({ id }) => id < JOURNEY.id);
+  return [...before, JOURNEY, ...scenarios.slice(before.length)];
+}
+
 /** Throws if an id is unknown, or if no scenario is left. */
-export function chosenAmong(
-  scenarios: readonly Scenario[],
+export function chosenAmong<One extends Heading>(
+  scenarios: readonly One[],
   only?: readonly string[],
   except?: readonly string[],
-): readonly Scenario[] {
+): readonly One[] {
   const ids = scenarios.map(({ id }) => id);
   checkIds("--only", only, ids);
   checkIds("--except", except, ids);

@@ -3,10 +3,10 @@
 import { join, resolve } from "node:path";
 import { failingCauses } from "../api/failures/failing-causes.ts";
 import { isUnrelated, type RecheckOutcome, recheckOutcome } from "../api/failures/recheck-outcome.ts";
-import { recheckScenarios, type SavedFailure } from "../api/failures/saved-failures.ts";
+import { recheckOfAll, type SavedFailure } from "../api/failures/saved-failures.ts";
 import { reportOf } from "../api/reports/run-report.ts";
 import { PAGE, saveReports } from "../api/reports/save-reports.ts";
-import { run } from "../api/run/engine.ts";
+import { runJourneyEngine } from "../api/run/journey-engine.ts";
 import { ONLY_PROGRESS } from "../api/run/only-progress.ts";
 import { progressOn } from "../api/terminal/progress.ts";
 import { isVerbose } from "../api/terminal/verbose.ts";
@@ -46,7 +46,7 @@ export async function recheckJourneys(
   );
   const directory = resolve(options.reportDir);
   const progress = progressOn(process.stderr);
-  const judgement = await run(replay.target, await recheckScenarios(all, options.times), {
+  const judgement = await runJourneyEngine(replay.target, await recheckOfAll(all, options.times), {
     ...runOptionsOf(replay, { options, directory, signal, progress }),
     watch: ONLY_PROGRESS,
   }).finally(progress.end);

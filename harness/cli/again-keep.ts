@@ -6,10 +6,10 @@
 import { mkdtemp, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
-import { type Session, sessionOf } from "../api/failures/debug-session.ts";
+import { type Session, scenarioIdOf, sessionOf } from "../api/failures/debug-session.ts";
 import type { RecordedViolation } from "../api/failures/recorded-violation.ts";
 import { run } from "../api/run/engine.ts";
-import type { JourneyEngine } from "../api/run/journey-engine.ts";
+import type { Plays } from "../api/run/journey-engine.ts";
 import { progressOn } from "../api/terminal/progress.ts";
 import { escaped } from "../core/escaped.ts";
 import { messageOf } from "../core/fail.ts";
@@ -33,41 +33,54 @@ export async function debugFailure(replay: RecordedViolation, options: Repeating
   const progress = progressOn(process.stderr);
   // Hides the progress of the run's final steps, such as judging, which do not matter here.
   const untilStop = { ...progress, step: (text: string) => void (signal.aborted || progress.step(text)) };
-  await run(replay.target, [session.scenario], {
+  const directs = async (stage: Stage, plays: Plays): Promise<void> => {
+    const played: string[] = [];
+    const keep = async (onCheckpoint?: () => Promise<void>): Promise<void> => {
+      progress.end();
+      if (signal.aborted) return;
+      if (replay.violation.route && replay.ofRecipe && !onCheckpoint)
+        throw new TestFailure(
+          "usage",
+          `the journey no longer has a baseline of ${replay.violation.route.name}: run all of it again`,
+        );
+      await handOver(stage, { ...session, before: [...session.before, ...played] }, directory, plays, onCheckpoint);
+    };
+    if (session.recipe !== undefined) showNews(stage, (line) => played.push(`    ${line}`), session);
+    if (session.isPlayed) await plays.first(keep);
+    await keep();
+    // Otherwise the run would resume the scenario and retry its open keys.
+    stage.state.played.clear();
+  };
+  await run(replay.target, session.tests, {
     ...runOptionsOf(replay, { options, directory, signal, progress: untilStop }),
-    play: async ([first, ...others], scenarios, size, shown, journeys) => {
-      const played: string[] = [];
-      const keep = async (playAgain?: () => Promise<void>): Promise<void> => {
-        progress.end();
-        if (signal.aborted) return;
-        if (replay.violation.route && replay.ofRecipe && !playAgain)
-          throw new TestFailure(
-            "usage",
-            `the journey no longer has a baseline of ${replay.violation.route.name}: run all of it again`,
-          );
-        await handOver(stage, { ...session, before: [...session.before, ...played] }, directory, journeys, playAgain);
-      };
+    directs,
+    play: ([first, ...others], ...given) => {
       const stage: Stage = { ...first, skipsRecovery: true };
-      if (session.recipe !== undefined) showNews(stage, (line) => played.push(`    ${line}`), session);
-      const given = [[stage, ...others], scenarios, size, shown] as const;
-      if (session.isPlayed) await (journeys ? journeys.run(...given, { keep }) : runAll(...given));
-      await keep();
-      // Otherwise the run would resume the scenario and retry its open keys.
-      stage.state.played.clear();
+      return directs(stage, {
+        first: () => runAll([stage, ...others], ...given),
+        again: (id) => playRecipe(stage, session, id),
+      });
     },
   }).finally(() => progress.end());
+}
+
+/** Without a recipe, plays the whole plan of the scenario. */
+function playRecipe(stage: Stage, { recipe, tests }: Session, id: string): Promise<void> {
+  const planned = stage.state.plans.get(scenarioIdOf(tests));
+  return runRecipe({ ...stage, running: planned?.running ?? stage.running }, id, recipe ?? planned?.steps ?? []);
 }
 
 async function handOver(
   stage: Stage,
   session: Session,
   directory: string,
-  journeys: JourneyEngine | undefined,
+  plays: Plays,
   onCheckpoint?: () => Promise<void>,
 ): Promise<void> {
+  const scenario = scenarioIdOf(session.tests);
   const print = (text: string): void => void process.stdout.write(`${redacted(text, stage.secrets)}\n`);
-  const { lines, secrets } = await scriptOf(stage, session.scenario.id, session.manual);
-  const playAgain = playerOf(stage, session, print, journeys, onCheckpoint);
+  const { lines, secrets } = await scriptOf(stage, scenario, session.manual);
+  const playAgain = playerOf(stage, print, onCheckpoint ?? plays.again);
   // Stores the secrets in a temporary folder that only the current user can read.
   const folder = await mkdtemp(join(tmpdir(), "idemproof-keep-"));
   using _ = removedAtEnd(folder);
@@ -82,7 +95,7 @@ async function handOver(
   // Prints the script without redaction. Replacing a secret that is also a common word would break its lines.
   if (script.length > 0) process.stdout.write(`${script.join("\n")}\n\n`);
   const all = session.recipe === undefined ? "the scenario" : "the whole recipe";
-  const fresh = keylessKindOf(session.scenario.id) ? "objects" : "keys";
+  const fresh = keylessKindOf(scenario) ? "objects" : "keys";
   print(
     `To let Idemproof play ${all} ${onCheckpoint ? "from its checkpoint" : `with new ${fresh}`}, run: kill -USR2 ${process.pid}`,
   );
@@ -95,29 +108,13 @@ async function handOver(
  * Returns the signal handler that plays the recipe, so that the user can attach a debugger first. Terminal input would
  * not work, because the command may run in the background.
  */
-function playerOf(
-  stage: Stage,
-  { recipe, scenario }: Session,
-  print: (text: string) => void,
-  journeys: JourneyEngine | undefined,
-  onCheckpoint?: () => Promise<void>,
-): () => void {
-  const planned = stage.state.plans.get(scenario.id);
-  const steps = recipe ?? planned?.steps ?? [];
+function playerOf(stage: Stage, print: (text: string) => void, play: Plays["again"]): () => void {
   let [count, last] = [0, Promise.resolve()];
   return () => {
     last = last.then(async () => {
       count += 1;
       print("playing");
-      await (
-        onCheckpoint?.() ??
-        runRecipe(
-          { ...stage, running: planned?.running ?? stage.running },
-          `again-${count}`,
-          steps,
-          journeys?.play.bind(journeys),
-        )
-      ).then(
+      await play(`again-${count}`).then(
         () => print("played"),
         (error: unknown) => stage.signal.aborted || print(escaped(`it could not be played: ${messageOf(error)}`)),
       );

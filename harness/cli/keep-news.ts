@@ -1,6 +1,6 @@
 /** Prints one line for each response and outgoing call during `again --keep`, because no database or log shows them. */
 
-import type { Session } from "../api/failures/debug-session.ts";
+import { type Session, scenarioIdOf } from "../api/failures/debug-session.ts";
 import { escaped } from "../core/escaped.ts";
 import { trialIn } from "../model/run/recipe.ts";
 import { keylessKindOf } from "../model/run/related.ts";
@@ -16,12 +16,12 @@ const stops = new WeakMap<Stage["state"], () => void>();
 /**
  * Replaces the `print` of an earlier call. Shows responses only with a `recipe`, because a whole scenario has too many.
  */
-export function showNews(stage: Stage, print: Print, { recipe, scenario }: Pick<Session, "recipe" | "scenario">): void {
+export function showNews(stage: Stage, print: Print, { recipe, tests }: Pick<Session, "recipe" | "tests">): void {
   stops.get(stage.state)?.();
   const trial = trialIn(recipe ?? []);
   // Hides the baseline requests of a group, which use other objects.
   const isShown = ({ reference }: Attempt): boolean => !trial || stage.state.trialPlans.get(reference) === trial;
-  const isKeyless = keylessKindOf(scenario.id) !== undefined;
+  const isKeyless = keylessKindOf(scenarioIdOf(tests)) !== undefined;
   const inFlight = new Map<string, Attempt>();
   if (recipe !== undefined) stops.set(stage.state, showResponses(stage, print, inFlight, isShown, isKeyless));
   // Shows only calls of the trial. Recording a journey makes calls too.

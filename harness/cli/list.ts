@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { Argument, Command } from "commander";
 import { packageRoot } from "../api/package.ts";
 import { shownPath } from "../api/reports/shown-path.ts";
-import { loadScenarios } from "../api/scenarios.ts";
+import { loadScenarios, withJourney } from "../api/scenarios.ts";
 import { shippedTargets } from "../api/target/targets.ts";
 import { clientInvariants } from "../clients/judge/invariants/list.ts";
 import { contracts } from "../model/contracts/list.ts";
@@ -20,7 +20,7 @@ interface Entry {
 
 const KINDS = {
   scenarios: async (): Promise<Entry[]> =>
-    (await loadScenarios()).map(({ id, requirement }) => ({ id, text: requirement })),
+    withJourney(await loadScenarios()).map(({ id, requirement }) => ({ id, text: requirement })),
   invariants: async (): Promise<Entry[]> =>
     invariants.map(({ id, statement, level }) => ({ id, text: `${level}: ${statement}` })),
   "client-invariants": async (): Promise<Entry[]> =>

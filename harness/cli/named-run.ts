@@ -1,10 +1,12 @@
 /** Runs one target for a command that tests several. Progress messages start with the target's name. */
 
 import { fuzzRun } from "../api/fuzz/fuzz-run.ts";
-import { type RunOptions, run } from "../api/run/engine.ts";
+import { run } from "../api/run/engine.ts";
 import { type EngineChoices, engineOptionsOf } from "../api/run/engine-options.ts";
+import type { RunOptions } from "../api/run/run-options.ts";
 import { progressOn } from "../api/terminal/progress.ts";
 import type { Judgement } from "../model/judging/judgement.ts";
+import type { RouteChoice } from "../model/run/route-choice.ts";
 import type { Scenario } from "../model/run/scenario.ts";
 import type { DescribedTarget } from "../model/target/target.ts";
 
@@ -17,10 +19,13 @@ export interface NamedTarget {
 
 export interface NamedRunOptions extends EngineChoices, Pick<RunOptions, "size" | "directory" | "signal" | "onEvent"> {
   readonly scenarios: readonly Scenario[];
+  /** What a target with journeys gets in place of the scenarios. */
+  readonly journeys?: RouteChoice | undefined;
 }
 
 export function namedRun(named: NamedTarget, options: NamedRunOptions): Promise<Judgement> {
-  return withProgress(named, options, (runOptions) => run(named.target, options.scenarios, runOptions));
+  const tests = (named.target.file.journeys && options.journeys) || options.scenarios;
+  return withProgress(named, options, (runOptions) => run(named.target, tests, runOptions));
 }
 
 export function namedFuzz(named: NamedTarget, options: NamedRunOptions): Promise<Judgement> {

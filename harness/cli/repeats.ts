@@ -6,8 +6,9 @@ import type { RecordedViolation } from "../api/failures/recorded-violation.ts";
 import { countOf, hasTrialHeld, type Repeat, repeatIn, repeatWithoutRecipe } from "../api/failures/replay.ts";
 import { reportOf } from "../api/reports/run-report.ts";
 import type { EnvironmentChoices } from "../api/run/backends.ts";
-import { type RunOptions, run } from "../api/run/engine.ts";
+import { run } from "../api/run/engine.ts";
 import { engineOptionsOf } from "../api/run/engine-options.ts";
+import type { RunOptions } from "../api/run/run-options.ts";
 import { prefixed } from "../api/run/run-parts.ts";
 import { progressOn } from "../api/terminal/progress.ts";
 import { warn } from "../core/warning.ts";
@@ -69,7 +70,7 @@ async function repeatAfter(
   const { ofRecipe, violation } = replay;
   const number = earlier.length + 1;
   if (ofRecipe !== undefined) {
-    const judgement = await runOnce({ ...replay, scenario: ofRecipe.scenario }, number, options, signal);
+    const judgement = await runOnce({ ...replay, tests: ofRecipe.tests }, number, options, signal);
     if (judgement === null) return null;
     const repeat = repeatIn(judgement, violation);
     const mustConfirm = number === options.times && countOf(earlier, "failed") === 0;
@@ -103,14 +104,14 @@ async function interleavingsRun(
   options: Repeating,
   signal: AbortSignal,
 ): Promise<readonly Repeat[]> {
-  const { violation, scenario, target } = replay;
+  const { violation, tests, target } = replay;
   const directory = resolve(options.reportDir);
   const progress = progressOn(process.stderr);
   const runOptions = runOptionsOf(replay, { options, directory, signal, progress });
   try {
     const { judgement, repeats } = await runInterleavingAgain(
       target,
-      scenario,
+      tests,
       { ...violation, order },
       options.times,
       runOptions,
@@ -140,7 +141,7 @@ async function runOnce(
   const told = prefixed(`repeat ${number} of ${options.times}: `, progress);
   const runOptions = runOptionsOf(replay, { options, directory, signal, progress: told });
   try {
-    const judgement = await run(replay.target, [replay.scenario], runOptions);
+    const judgement = await run(replay.target, replay.tests, runOptions);
     await writeReports(reportOf(judgement), judgement, directory);
     return signal.aborted ? null : judgement;
   } catch (error) {

@@ -11,7 +11,9 @@ import type { ScenarioContext } from "../service/run-context.ts";
 
 /** A load test runs only baselines, so it sets none of the optional fields. */
 export interface JourneyContext extends ScenarioContext {
-  readonly trialWatch?: RouteWatch;
+  /** True with `--quick`. */
+  readonly isQuick?: boolean;
+  readonly trialWatch?: RouteWatch | undefined;
   /** The questions that the trials may ask the judge. */
   readonly routeJudge?: RouteJudge;
   /** Loads the code in `recordings/` that links ids between requests when a test suite is replayed. */
@@ -26,7 +28,7 @@ export interface JourneyContext extends ScenarioContext {
    * For `again --keep`: called while the stores hold the trial's final state. The checkpoints are kept until the
    * promise resolves.
    */
-  readonly keep?: (playAgain: () => Promise<void>) => Promise<void>;
+  readonly keep?: ((playAgain: () => Promise<void>) => Promise<void>) | undefined;
 }
 
 /** Reports progress and early failures while the trials run. */

@@ -4,9 +4,8 @@ import { addAbortListener } from "node:events";
 import { counted } from "../core/counted.ts";
 import { warn } from "../core/warning.ts";
 import { isGenerated } from "../model/run/generated-plan.ts";
-import type { JourneyFuzz } from "../model/run/route-choice.ts";
+import type { JourneyFuzz, RouteChoice } from "../model/run/route-choice.ts";
 import type { RouteGroup } from "../model/run/route-group.ts";
-import type { RelatedStep } from "../model/run/scenario.ts";
 import { routeEvent } from "../model/run/stored-route.ts";
 import { TrialTraces } from "../service/trace/trial-traces.ts";
 import type { JourneyContext } from "./journey-context.ts";
@@ -44,17 +43,15 @@ import { WorkerPool } from "./trials/schedule/worker-pool.ts";
 /** `init` searches states for at most this long. A later run says which objects the snapshot lacks. */
 const SEARCH_MS_MAX = 20_000;
 
-export async function runJourneys(step: RelatedStep, service: JourneyContext, first?: FirstRecording): Promise<void> {
-  const { only, chosen } = step;
+export async function runJourneys(chosen: RouteChoice, service: JourneyContext, first?: FirstRecording): Promise<void> {
+  const { only, again, share } = chosen;
   const sequence = only?.trials.find(isGenerated);
-  const { again, share } = chosen ?? {};
   // For `again`, the scenarios select only the checks of the contract.
-  const phases = again ? undefined : chosen?.scenarios;
-  const isQuick = step.isQuick ?? false;
-  const { scenario } = service;
+  const phases = again ? undefined : chosen.scenarios;
+  const { scenario, isQuick = false } = service;
   const { since } = service.target;
   const capacity = new SpareCapacity();
-  using keyChecks = new KeyChecks(service, chosen?.scenarios);
+  using keyChecks = new KeyChecks(service, chosen.scenarios);
   using resumed = new ResumedRun(service, keyChecks);
   await using target = first?.target ?? (await RestorableTarget.open(service));
   target.service = service;
@@ -91,7 +88,7 @@ export async function runJourneys(step: RelatedStep, service: JourneyContext, fi
     const further = new FurtherEnvironments(journey, isQuick, capacity);
     further.processes = share?.processes ?? 1;
     journey.elsewhere = share?.elsewhere ?? [];
-    const isWhole = !only && !again && !chosen?.isSurvey && !chosen?.fuzz;
+    const isWhole = !only && !again && !chosen.isSurvey && !chosen.fuzz;
     const isWanted = (one: JourneyRequest): boolean =>
       spare === undefined ? choice.wants(one) && changed.wants(one) && !pool.has(one.route) : one.route === spare;
     if (first?.recorded && !isUsed) journey.adopt(first);
@@ -102,11 +99,11 @@ export async function runJourneys(step: RelatedStep, service: JourneyContext, fi
       if (deal) service.journal.record({ type: "dealt", at: service.now(), deal });
       // Workers get only the routes that `--since` has selected. The rest stay here, as a trial may still select them.
       const selected = all.filter((one) => isWanted(one) && changed.isSelected(one.route));
-      if (isWhole && !share) further.processes = await pool.deal(step, all, selected);
+      if (isWhole && !share) further.processes = await pool.deal(chosen, all, selected);
       await census.add(name, all, journey.gaps?.reached);
     };
     for (const text of unchosenInWords(phases)) journey.omitted.add(text);
-    if (chosen?.routes) journey.omitted.add(`--route left out all routes but ${chosen.routes.join(", ")}`);
+    if (chosen.routes) journey.omitted.add(`--route left out all routes but ${chosen.routes.join(", ")}`);
     if (journey.file.unreached && !service.target.routesInCode && !only && !again && !share)
       journey.omitted.add("only `run` without --route asks about new routes that no test sends");
     if (restless.length > 0)
@@ -136,17 +133,17 @@ export async function runJourneys(step: RelatedStep, service: JourneyContext, fi
     // On an interrupt, save the results at once, without waiting for a slow trial or shutdown.
     using _ = addAbortListener(service.signal, () => save(records()));
     try {
-      if (chosen?.isSurvey) await survey(journey, census);
+      if (chosen.isSurvey) await survey(journey, census);
       else if (only && sequence) await replaySequence(journey, only.group, sequence);
       else if (only) await playRecipe(journey, only);
       else if (again) await new Recheck(journey, again, isQuick).playAll();
-      else if (chosen?.fuzz) await fuzz(journey, chosen.fuzz, isWanted);
+      else if (chosen.fuzz) await fuzz(journey, chosen.fuzz, isWanted);
       else {
         // The saved snapshot already gives the number of routes,
         // so parallel copies of the service can start before the recording.
-        if (!chosen?.routes && !chosen?.shard && !share && !since)
+        if (!chosen.routes && !chosen.shard && !share && !since)
           further.growFor(Object.keys(journey.file.saved ?? {}).length);
-        journey.hasNamedRoutes = share?.hasNamedRoutes ?? chosen?.routes !== undefined;
+        journey.hasNamedRoutes = share?.hasNamedRoutes ?? chosen.routes !== undefined;
         const rounds = new Rounds(journey, isQuick);
         service.trialWatch?.countWith?.(() => joinedCounts([cellCountOf(journey), ...pool.counts]));
         await journey.begin(
@@ -154,24 +151,24 @@ export async function runJourneys(step: RelatedStep, service: JourneyContext, fi
           (routes) => further.keepGrowing(routes),
           (routes) => rounds.open(routes),
         );
-        if (chosen?.routes) journey.lostRoutes = [];
+        if (chosen.routes) journey.lostRoutes = [];
         await rounds.playAll();
         const returned = await pool.finish();
         if (returned.length > 0) {
           await journey.takeBack(returned, isWanted);
-          if (chosen?.routes) journey.lostRoutes = [];
+          if (chosen.routes) journey.lostRoutes = [];
           await rounds.playAll();
         }
         await prepareScripts(journey.routes.values());
       }
-      isDone = !chosen?.isSurvey;
+      isDone = !chosen.isSurvey;
     } finally {
       const own = records();
       await Promise.all([further.end(isDone), pool.stop()]);
       save(own);
     }
     const wantsAllRoutes =
-      !only && !again && !share && !chosen?.routes && !choice.spares.has(name) && !changed.mayLeaveNoRoute;
+      !only && !again && !share && !chosen.routes && !choice.spares.has(name) && !changed.mayLeaveNoRoute;
     if (wantsAllRoutes && journey.routes.size === 0) throw noWriter(name, target.stores.unrestored);
   };
   for (const one of journeys) if (!only || groups.length === 0) await runOne(one);

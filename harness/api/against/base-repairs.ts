@@ -14,7 +14,7 @@ import type { SavedFailures } from "../../model/run/route-choice.ts";
 import type { RouteGroup } from "../../model/run/route-group.ts";
 import type { SituationId } from "../../model/run/scorecard.ts";
 import type { Since } from "../../model/target/selection.ts";
-import { recheckScenario } from "../failures/saved-failures.ts";
+import { recheckChoice } from "../failures/saved-failures.ts";
 import { judgedFile } from "../judge/judged-file.ts";
 import { reportOf } from "../reports/run-report.ts";
 import { BaseRuns } from "./base-runs.ts";
@@ -36,7 +36,7 @@ export async function withRepairs(judgement: Judgement, { part, since, options }
   if (again === undefined) return judgement;
   warn("the change adds a guard, so the run looks for the problems that it fixes");
   await using runs = new BaseRuns(part, since.base, options);
-  const base = await runs.play(await recheckScenario(again, []), branch);
+  const base = await runs.play(await recheckChoice(again, []), branch);
   const found = typeof base === "string" ? [] : fixedFailures(branch, base);
   if (found.length === 0) return judgement;
   const fixed = firstOfEach([...(against.fixed ?? []), ...found], ({ id, route }) => `${id} ${route}`);

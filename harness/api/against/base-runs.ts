@@ -5,16 +5,17 @@ import { asFailure, messageOf } from "../../core/fail.ts";
 import { mapValues } from "../../core/map-values.ts";
 import { withUserPaths } from "../../core/user-paths.ts";
 import { warn } from "../../core/warning.ts";
-import type { Scenario } from "../../model/run/scenario.ts";
+import type { TestChoice } from "../../model/run/test-choice.ts";
 import { redacted, secretsOf } from "../../model/target/secrets.ts";
 import type { DescribedTarget } from "../../model/target/target.ts";
 import { WIND_DOWN_MS } from "../../operations/run/budget.ts";
 import { reportOf } from "../reports/run-report.ts";
 import { shownPath } from "../reports/shown-path.ts";
 import type { Present } from "../resume/run-inputs.ts";
-import { type RunOptions, run } from "../run/engine.ts";
+import { run } from "../run/engine.ts";
 import { ONLY_PROGRESS } from "../run/only-progress.ts";
 import { withRoutesInCode } from "../run/routes-in-code.ts";
+import type { RunOptions } from "../run/run-options.ts";
 import { prefixed } from "../run/run-parts.ts";
 import type { TargetPart } from "../target/target-parts.ts";
 import { Unproved } from "./base-proof.ts";
@@ -76,9 +77,9 @@ export class BaseRuns implements AsyncDisposable {
     return this.#service.hasChangedTest;
   }
 
-  /** Returns the reason if the base has no result. The result may have more trials than `scenarios` ask for. */
-  play(scenarios: readonly Scenario[], branch: Judged): Promise<Judged | string> {
-    return this.#play(scenarios, branch).catch((error: unknown) => {
+  /** Returns the reason if the base has no result. The result may have more trials than `tests` ask for. */
+  play(tests: TestChoice, branch: Judged): Promise<Judged | string> {
+    return this.#play(tests, branch).catch((error: unknown) => {
       this.#kept?.build.forget();
       return whyNotStarted(error, this.#part.target, this.#options);
     });
@@ -88,10 +89,10 @@ export class BaseRuns implements AsyncDisposable {
     await this.#service[Symbol.asyncDispose]();
   }
 
-  async #play(scenarios: readonly Scenario[], branch: Judged): Promise<Judged | string> {
+  async #play(tests: TestChoice, branch: Judged): Promise<Judged | string> {
     if (this.#kept === undefined) this.#kept = await this.#openCache();
     const [kept, learnt, name] = [this.#kept, learntBy(branch), this.#commit.slice(0, 8)];
-    const pieces = piecesOf(scenarios, learnt);
+    const pieces = piecesOf(tests, learnt);
     const found = await kept?.results.find(pieces);
     if (found && "base" in found) {
       const note = `the merge base ${name} was not started: an earlier run kept its results, and its inputs are the same`;
@@ -104,7 +105,7 @@ export class BaseRuns implements AsyncDisposable {
     warn(escaped(`starting the merge base ${name}, to see what is old${again}`));
     this.#keptNotes = [];
     // The service returns only after it has proved that it ran its own code.
-    const base = await this.#service.run((target) => runBase(target, scenarios, learnt, this.#options));
+    const base = await this.#service.run((target) => runBase(target, tests, learnt, this.#options));
     if (kept && !this.#options.signal.aborted) await this.#keep(kept, base, branch, pieces).catch(sayNotKept);
     return base;
   }
@@ -137,7 +138,7 @@ function learntBy(branch: Judged): Learnt {
 
 async function runBase(
   given: DescribedTarget,
-  scenarios: readonly Scenario[],
+  tests: TestChoice,
   { listsRoutes, fixedIds }: Learnt,
   options: RunOptions,
 ): Promise<Judged> {
@@ -146,7 +147,7 @@ async function runBase(
     journeys && mapValues(journeys, (one, name) => (fixedIds.includes(name) ? { ...one, fixedIds: true } : one));
   const file = { ...given.file, ...(withIds && { journeys: withIds }) };
   const target = await withRoutesInCode({ ...given, file, isCompared: true }, listsRoutes);
-  const judgement = await run(target, scenarios, { ...options, watch: ONLY_PROGRESS });
+  const judgement = await run(target, tests, { ...options, watch: ONLY_PROGRESS });
   // Write no reports, because a CI server would collect a second junit.xml with the old failures.
   return { judgement, report: reportOf(judgement) };
 }

@@ -14,9 +14,10 @@ import { withRepeatCalls } from "../failures/repeat-calls.ts";
 import { countOf } from "../failures/replay.ts";
 import { reportOf } from "../reports/run-report.ts";
 import type { EnvironmentChoices } from "../run/backends.ts";
-import { type RunOptions, run } from "../run/engine.ts";
+import { run } from "../run/engine.ts";
 import { engineOptionsOf } from "../run/engine-options.ts";
 import { type FinishedRun, finish, type PartObserver } from "../run/finished-run.ts";
+import type { RunOptions } from "../run/run-options.ts";
 import { type Observer, runParts } from "../run/run-parts.ts";
 import { sizeOf } from "../run/run-size.ts";
 import type { WholeRun } from "../run/whole-run.ts";
@@ -172,7 +173,7 @@ async function withRepeats(
   if (violation?.order === undefined || scenario === undefined) return report;
   const { order } = violation;
   const directory = join(options.directory, "again");
-  const { repeats } = await runInterleavingAgain(target, scenario, { ...violation, order }, REPEATS, {
+  const { repeats } = await runInterleavingAgain(target, [scenario], { ...violation, order }, REPEATS, {
     ...options,
     directory,
   });

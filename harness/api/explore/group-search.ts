@@ -8,7 +8,8 @@ import type { GroupSearch } from "../../model/run/trial-plan.ts";
 import { groupOutlinesOf } from "../../model/target/related.ts";
 import type { Target } from "../../model/target/target.ts";
 import { minimisesByDefault } from "../minimise/minimise.ts";
-import { type RunOptions, run } from "../run/engine.ts";
+import { run } from "../run/engine.ts";
+import type { OperationOptions } from "../run/operation-engine.ts";
 import { loadScenarios } from "../scenarios.ts";
 import { scenariosOfPart } from "../target/part-scenarios.ts";
 
@@ -18,7 +19,7 @@ import { scenariosOfPart } from "../target/part-scenarios.ts";
 export async function searchGroups(
   target: Target,
   { ms, ...search }: GroupSearch,
-  options: RunOptions,
+  options: OperationOptions,
 ): Promise<Judgement> {
   const endsAt = performance.now() + ms;
   const { related = {}, operations } = target.file;

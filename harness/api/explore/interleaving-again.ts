@@ -1,12 +1,13 @@
 /** Runs one interleaving again, several times in one run, and says how often the violation shows again. */
 
 import type { Judgement } from "../../model/judging/judgement.ts";
-import type { Scenario } from "../../model/run/scenario.ts";
+import type { TestChoice } from "../../model/run/test-choice.ts";
 import type { DescribedTarget } from "../../model/target/target.ts";
 import type { ReportedViolation } from "../../report/report.ts";
 import { orderOf } from "../../report/reported-interleaving.ts";
 import type { Repeat } from "../failures/replay.ts";
-import { type RunOptions, run } from "../run/engine.ts";
+import { run } from "../run/engine.ts";
+import type { RunOptions } from "../run/run-options.ts";
 
 type ReportedInterleaving = NonNullable<ReportedViolation["order"]>;
 
@@ -23,7 +24,7 @@ export function forInterleavings(target: DescribedTarget): DescribedTarget {
 /** Returns one `Repeat` for each execution of the interleaving, and the judgement of the run. */
 export async function runInterleavingAgain(
   target: DescribedTarget,
-  scenario: Scenario,
+  tests: TestChoice,
   violation: ReportedViolation & { readonly order: ReportedInterleaving },
   times: number,
   options: RunOptions,
@@ -36,7 +37,7 @@ export async function runInterleavingAgain(
     only: { endpoint, start, sides, moves, times },
   };
   const size = { ...options.size, interleavings };
-  const judgement = await run(forInterleavings(target), [scenario], { ...options, size });
+  const judgement = await run(forInterleavings(target), tests, { ...options, size });
   return { judgement, repeats: repeatsIn(judgement, violation) };
 }
 

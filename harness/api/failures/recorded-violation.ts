@@ -3,9 +3,10 @@
  */
 
 import { Failure } from "../../core/fail.ts";
-import { trialIn } from "../../model/run/recipe.ts";
 import { isDescribedAsIn, type ReplaySettings } from "../../model/run/replay-settings.ts";
+import type { RouteChoice } from "../../model/run/route-choice.ts";
 import type { Scenario, Step } from "../../model/run/scenario.ts";
+import type { TestChoice } from "../../model/run/test-choice.ts";
 import type { TrialPlan } from "../../model/run/trial-plan.ts";
 import type { DescribedTarget } from "../../model/target/target.ts";
 import { invariants } from "../../operations/judge/invariants/list.ts";
@@ -13,20 +14,17 @@ import { batchScenario } from "../../operations/plan/sequence-batch.ts";
 import type { Report, ReportedViolation } from "../../report/report.ts";
 import { version } from "../package.ts";
 import { readReport, violationIn } from "../reports/report-file.ts";
-import { loadScenarios } from "../scenarios.ts";
-import { chosenScenarios } from "../target/journey-scenario.ts";
-import { withRouteChoice } from "../target/route-selection.ts";
+import { loadScenarios, withJourney } from "../scenarios.ts";
+import { scenarioChoiceOf } from "../target/chosen-tests.ts";
 import { type GivenAgain, targetAgain } from "../target/target-source.ts";
 
 export interface RecordedViolation {
   readonly report: Report;
   readonly recipe: ReplaySettings;
   readonly violation: ReportedViolation;
-  readonly scenario: Scenario;
-  /**
-   * The same scenario, reduced to the steps that reproduce the failure (its recipe). Set only for a group's failure
-   * that has a recipe.
-   */
+  /** The scenario of the violation, or its routes. */
+  readonly tests: TestChoice;
+  /** Only the steps that reproduce the failure (its recipe). Set for the failure of a group or a route that has one. */
   readonly ofRecipe?: GroupRecipe;
   readonly target: DescribedTarget;
   /** Warnings that the replay may send different requests than the original run. */
@@ -34,8 +32,7 @@ export interface RecordedViolation {
 }
 
 export interface GroupRecipe {
-  readonly scenario: Scenario;
-  readonly steps: readonly Step[];
+  readonly tests: TestChoice;
   readonly trial: TrialPlan;
   readonly words: readonly string[];
 }
@@ -54,37 +51,39 @@ export async function recordedViolation(path: string, id: string, again: GivenAg
       `${path}: the report has no settings for a replay. Run the scenario again with the command that the report shows`,
     );
   }
-  const scenario = violation.sequence
-    ? batchScenario(violation.scenario, { purpose: "replay", sequences: violation.sequence.batch })
-    : (await loadScenarios()).find((one) => one.id === violation.scenario);
-  if (scenario === undefined || !invariants.some((invariant) => invariant.id === violation.invariant)) {
-    const what = scenario === undefined ? `scenario ${violation.scenario}` : `invariant ${violation.invariant}`;
+  const scenarios = violation.sequence
+    ? [batchScenario(violation.scenario, { purpose: "replay", sequences: violation.sequence.batch })]
+    : await loadScenarios();
+  const isKnown = withJourney(scenarios).some((one) => one.id === violation.scenario);
+  if (!isKnown || !invariants.some((invariant) => invariant.id === violation.invariant)) {
+    const what = isKnown ? `invariant ${violation.invariant}` : `scenario ${violation.scenario}`;
     throw new Failure("usage", `${path}: idemproof ${version} has no ${what}; the report is from ${report.version}`);
   }
   const target = await targetAgain(recipe.source, again);
   checkIsUnchanged(report, recipe, target, violation);
   const notes = versionNotes(report);
-  if (violation.isOfJourney) {
-    const all = await chosenScenarios(
-      { only: [scenario.id] },
-      { routes: violation.operation ? [violation.operation] : undefined },
-    );
-    return { report, recipe, violation, scenario: all.find(({ id }) => id === "journey") ?? scenario, target, notes };
-  }
-  if (!target.isRelated) return { report, recipe, violation, scenario, target, notes };
+  const scenario = scenarios.find((one) => one.id === violation.scenario);
+  const tests = scenario && !violation.isOfJourney ? [scenario] : await routeChoiceOf(violation);
+  if (!target.isRelated || violation.isOfJourney) return { report, recipe, violation, tests, target, notes };
   // Drops the interleaving, because in a group it cannot be judged without the baseline trials.
   const { order: _, ...whole } = violation;
   const ofRecipe = groupRecipeOf(report, id, scenario);
-  const { route } = violation;
-  const narrowed = route ? withRouteChoice(scenario, { routes: [route.name, ...route.partners] }) : scenario;
-  return { report, recipe, violation: whole, scenario: narrowed, target, notes, ...(ofRecipe && { ofRecipe }) };
+  return { report, recipe, violation: whole, tests, target, notes, ...(ofRecipe && { ofRecipe }) };
 }
 
-function groupRecipeOf({ causes }: Report, id: string, scenario: Scenario): GroupRecipe | undefined {
+async function routeChoiceOf({ isOfJourney, operation, scenario, route }: ReportedViolation): Promise<RouteChoice> {
+  if (!isOfJourney) return { routes: route && [route.name, ...route.partners] };
+  return { routes: operation ? [operation] : undefined, scenarios: await scenarioChoiceOf({ only: [scenario] }) };
+}
+
+/** A journey has no `scenario`. */
+function groupRecipeOf({ causes }: Report, id: string, scenario: Scenario | undefined): GroupRecipe | undefined {
   const recipe = causes?.find(({ violation }) => violation === id)?.recipe;
   const steps = (recipe?.steps ?? []) as readonly Step[];
-  const trial = trialIn(steps);
-  return recipe && trial && { scenario: { ...scenario, plan: () => steps }, steps, trial, words: recipe.words };
+  const only = steps[0]?.do === "related" ? steps[0].only : undefined;
+  const trial = only?.trials[0];
+  if (!recipe || !only || !trial) return undefined;
+  return { tests: scenario ? [{ ...scenario, plan: () => steps }] : { only }, trial, words: recipe.words };
 }
 
 function versionNotes(report: Report): readonly string[] {

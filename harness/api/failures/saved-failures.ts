@@ -1,16 +1,13 @@
-/** Reads the trials of a failure from its saved history, and builds the one scenario that checks many such failures. */
+/** Reads the trials of a failure from its saved history, and chooses the trials of one run that checks many such failures. */
 import { readHistory } from "../../history/read-history.ts";
 import { isGenerated } from "../../model/run/generated-plan.ts";
 import type { ConfirmedTrial } from "../../model/run/recipe.ts";
-import type { SavedFailures, SavedTrial } from "../../model/run/route-choice.ts";
+import type { RouteChoice, SavedFailures, SavedTrial } from "../../model/run/route-choice.ts";
 import { type RouteGroup, routeGroupsIn } from "../../model/run/route-group.ts";
-import type { Scenario } from "../../model/run/scenario.ts";
 import { cellsOfViolation } from "../../report/failure-cells.ts";
 import type { Report, ReportedViolation } from "../../report/report.ts";
 import { toldCauses } from "../../report/reporters/failures/told-causes.ts";
-import { loadScenarios } from "../scenarios.ts";
-import { chosenScenarios } from "../target/journey-scenario.ts";
-import { withRouteChoice } from "../target/route-selection.ts";
+import { scenarioChoiceOf } from "../target/chosen-tests.ts";
 import type { SavedCause } from "./recheck-outcome.ts";
 import type { RecordedViolation } from "./recorded-violation.ts";
 
@@ -40,7 +37,7 @@ export function savedFailureOf(replay: RecordedViolation, groups: readonly Route
   return { replay, report, violations, trials, journeys: own.map(({ facts }) => facts.journey) };
 }
 
-export async function recheckScenarios(all: readonly SavedFailure[], times: number): Promise<readonly Scenario[]> {
+export async function recheckOfAll(all: readonly SavedFailure[], times: number): Promise<RouteChoice> {
   const broken = all.flatMap(({ violations }) => violations).filter(({ isOfJourney }) => isOfJourney);
   const again = {
     failures: all.map(({ trials }) => trials),
@@ -48,16 +45,12 @@ export async function recheckScenarios(all: readonly SavedFailure[], times: numb
     journeys: all.flatMap(({ journeys }) => journeys),
     times,
   };
-  return recheckScenario(again, [...new Set(broken.map(({ scenario }) => scenario))]);
+  return recheckChoice(again, [...new Set(broken.map(({ scenario }) => scenario))]);
 }
 
 /** `checks` are the ids of the contract's scenarios that `again.checkedRoutes` get. */
-export async function recheckScenario(again: SavedFailures, checks: readonly string[]): Promise<readonly Scenario[]> {
-  const scenarios =
-    checks.length > 0
-      ? await chosenScenarios({ only: checks }, { again })
-      : (await loadScenarios(["journey"])).map((one) => withRouteChoice(one, { again }));
-  return scenarios.filter(({ id }) => id === "journey");
+export async function recheckChoice(again: SavedFailures, checks: readonly string[]): Promise<RouteChoice> {
+  return { again, ...(checks.length > 0 && { scenarios: await scenarioChoiceOf({ only: checks }) }) };
 }
 
 export function savedTrialOf(

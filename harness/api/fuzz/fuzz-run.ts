@@ -19,12 +19,11 @@ import { storeNamed } from "../../service/store.ts";
 import { STORES } from "../../service/stores/list.ts";
 import { searchGroups } from "../explore/group-search.ts";
 import { ownCommand } from "../own-command.ts";
-import { type RunOptions, run } from "../run/engine.ts";
+import { run } from "../run/engine.ts";
 import { FailureWatch } from "../run/failure-watch.ts";
 import { withRoutesInCode } from "../run/routes-in-code.ts";
+import type { RunOptions } from "../run/run-options.ts";
 import { loadScenarios } from "../scenarios.ts";
-import { scenariosOfPart } from "../target/part-scenarios.ts";
-import { withRouteChoice } from "../target/route-selection.ts";
 import { batchRunner } from "./batch-runner.ts";
 import { search } from "./search.ts";
 
@@ -92,17 +91,8 @@ export function fuzzRun(
 }
 
 async function fuzzJourneys(target: Target, choice: RouteChoice, options: RunOptions): Promise<Judgement> {
-  const scenarios = scenariosOfPart(target, await loadScenarios()).map((one) => ({
-    ...withRouteChoice(one, choice),
-    // Does not start Toxiproxy, because no generated sequence needs it.
-    usesLinks: false,
-  }));
   const watch = new FailureWatch({ bail: false, failOnLimits: false, known: undefined }, options.progress);
-  return run(await withRoutesInCode(target, false), scenarios, {
-    ...options,
-    onEvent: watch.onEvent,
-    watch,
-  });
+  return run(await withRoutesInCode(target, false), choice, { ...options, onEvent: watch.onEvent, watch });
 }
 
 /** Runs the scenarios with a request that fails by design, because generated sequences never contain that request. */

@@ -14,7 +14,7 @@ import { withPlaces } from "../reports/page.ts";
 import { reportOf } from "../reports/run-report.ts";
 import { shownPath } from "../reports/shown-path.ts";
 import { concluded, type FinishedRun } from "../run/finished-run.ts";
-import { loadScenarios } from "../scenarios.ts";
+import { loadScenarios, withJourney } from "../scenarios.ts";
 import type { ShardPlan } from "../shards/shard-plan.ts";
 import { bestStarts, type CountedScenario, countedScenarios, idOf, withoutLabels } from "./counted-starts.ts";
 import type { FoundShards } from "./find-shards.ts";
@@ -111,7 +111,7 @@ async function unrunScenarios(
   { count, incomplete }: MergedShards,
   scenarios: readonly CountedScenario[],
 ): Promise<Report["scenarios"]> {
-  const all = incomplete.length === 0 ? [] : await loadScenarios();
+  const all = incomplete.length === 0 ? [] : withJourney(await loadScenarios());
   return incomplete.flatMap((index) => {
     const reached = scenarios.filter(({ start }) => start.shard.index === index).map((one) => idOf(one).split("@")[0]);
     const reasons = [`shard ${shardText({ index, count })} did not run it`];

@@ -12,7 +12,7 @@ import { checkHosts } from "../target/hosts.ts";
 import type { TargetPart } from "../target/target-parts.ts";
 import { headerArguments, sourceArguments } from "../target/target-source.ts";
 import { backendsOf, type EnvironmentChoices, environmentArguments } from "./backends.ts";
-import type { RunOptions } from "./engine.ts";
+import type { RunOptions } from "./run-options.ts";
 import { type SizeOptions, sizeArguments } from "./run-size.ts";
 
 export interface EngineChoices extends SizeOptions, EnvironmentChoices {
@@ -73,6 +73,6 @@ function replaySettingsOf(
       ...(crowdMax && { crowdMax }),
     },
     timeoutMs,
-    command: [ownCommand("replay"), ...words.map(shellWord)].join(" "),
+    command: [ownCommand("again"), ...words.map(shellWord)].join(" "),
   };
 }

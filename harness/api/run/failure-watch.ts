@@ -33,8 +33,8 @@ import { entriesOf, unknownIn } from "../../report/known-trials.ts";
 import { followsFromRace } from "../../report/same-race.ts";
 import { BaseTime } from "./base-time.ts";
 import { type CertainFrom, certainFrom } from "./certain-violations.ts";
-import type { RunWatch } from "./journey-engine.ts";
 import { RecordSoFar } from "./record-so-far.ts";
+import type { RunWatch } from "./run-watch.ts";
 import { SCRIPT_SHARE } from "./script-limits.ts";
 
 /**

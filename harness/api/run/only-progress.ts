@@ -1,4 +1,4 @@
-import type { RunWatch } from "./journey-engine.ts";
+import type { RunWatch } from "./run-watch.ts";
 
 /** A `RunWatch` that does nothing. It exists because a journey prints its progress only if it has a watch. */
 export const ONLY_PROGRESS: RunWatch = {

@@ -1,4 +1,4 @@
-/** What `idemproof run` and `run()` do: run the scenarios against each part of a target, judge, and save the reports. */
+/** What `idemproof run` and `run()` do: test each part of a target with its engine, judge, and save the reports. */
 
 import { resolve } from "node:path";
 import { Failure } from "../../core/fail.ts";
@@ -8,11 +8,12 @@ import type { Judgement } from "../../model/judging/judgement.ts";
 import type { Resumption } from "../../model/run/saved-progress.ts";
 import type { Scenario } from "../../model/run/scenario.ts";
 import type { ShardStart } from "../../model/run/shard.ts";
+import { isOfScenarios, JOURNEY, type TestChoice } from "../../model/run/test-choice.ts";
 import type { JourneyFile } from "../../model/target/journeys.ts";
 import type { Target } from "../../model/target/target.ts";
 import { withFit } from "../../operations/report/with-fit.ts";
 import { type Division, divideScenarios } from "../../operations/run/division.ts";
-import { outlineOf } from "../../operations/run/outline.ts";
+import { type Outline, outlineOf } from "../../operations/run/outline.ts";
 import type { RunSize } from "../../operations/run/plan-context.ts";
 import type { KnownFile } from "../../report/known-file.ts";
 import { failingRoutesIn } from "../../report/known-trials.ts";
@@ -26,17 +27,19 @@ import { beginShard, withSharedSeed } from "../shards/begin-shard.ts";
 import { asShard, finishIdle } from "../shards/idle-shard.ts";
 import { filesOf, hashOf, listSetting, type ShardPlan } from "../shards/shard-plan.ts";
 import { announceBound } from "../target/announce-bound.ts";
+import { type ChosenTests, chosenTests } from "../target/chosen-tests.ts";
 import { checkHosts } from "../target/hosts.ts";
-import { chosenScenarios } from "../target/journey-scenario.ts";
-import { partsWithScenarios, scenariosOfPart } from "../target/part-scenarios.ts";
+import { partsWithTests, testsOfPart } from "../target/part-scenarios.ts";
 import { partsWithRoutes, routeTexts, textsForJourneys } from "../target/route-selection.ts";
 import type { TargetPart, TargetParts } from "../target/target-parts.ts";
-import { type RunningEnvironments, type RunOptions, run } from "./engine.ts";
 import { engineOptionsOf } from "./engine-options.ts";
 import { FailureWatch } from "./failure-watch.ts";
 import { concluded, type FinishedRun, finish, type PartObserver } from "./finished-run.ts";
 import { FIRST_TIMEOUT_MS } from "./fit-run.ts";
+import { runJourneyEngine } from "./journey-engine.ts";
+import { runOperationEngine } from "./operation-engine.ts";
 import { withRoutesInCode } from "./routes-in-code.ts";
+import type { RunningEnvironments, RunOptions } from "./run-options.ts";
 import { type Observer, runParts } from "./run-parts.ts";
 import { sizeOf } from "./run-size.ts";
 import { flagOf, partsSince } from "./since.ts";
@@ -68,13 +71,14 @@ export interface RunObserver extends Observer {
 type Inspecting = PartObserver & Pick<RunObserver, "inspect">;
 
 interface Work {
-  readonly scenarios: readonly Scenario[];
+  readonly chosen: ChosenTests;
   readonly size: RunSize;
   /** With `--shard`: how each part's scenarios are divided among the shards. */
   readonly divisions: ReadonlyMap<TargetPart["target"], Division>;
 }
 
 interface BegunWork extends Work {
+  readonly tests: TestChoice;
   readonly known: KnownFile[] | undefined;
   readonly shard: ShardStart | undefined;
   /** The path of the target file, as the user typed it. */
@@ -86,15 +90,15 @@ export async function runTarget(whole: TargetParts, given: RunChoices, observer:
   checkAgainst(choices, observer);
   const all = await partsSince(partsWithRoutes(whole, routeTexts(choices.route)), choices);
   const work = { ...(await workOf(all, choices)), known: await knownFiles(choices.known, whole[0].target) };
-  const parts = partsWithScenarios(all, work.scenarios);
+  const parts = partsWithTests(all, work.chosen);
   await using _ = await ReportDirectory.claim(resolve(choices.reportDir));
   const shard = await beginRunShard(parts, work, choices);
   const { inspect } = observer;
   const path = (whole[0].source?.kind === "file" && whole[0].source.path) || undefined;
   const runOne = (part: TargetPart, ofPart: PartObserver): Promise<FinishedRun> => {
     const size = { ...work.size, scenariosUntil: endOfPart(choices, parts.length - parts.indexOf(part)) };
-    const scenarios = scenariosOfPart(part.target, work.scenarios);
-    return runPart(part, { ...work, scenarios, size, shard, path }, choices, { ...ofPart, inspect });
+    const tests = testsOfPart(part.target, work.chosen);
+    return runPart(part, { ...work, tests, size, shard, path }, choices, { ...ofPart, inspect });
   };
   const endsAfter = ({ result }: FinishedRun, { target }: TargetPart): string | null => {
     const flag = choices.bail ? "--bail" : inspect && target.file.start && "--keep";
@@ -151,17 +155,20 @@ function endOfPart({ budgetMs }: RunChoices, partsLeft: number): number | undefi
 }
 
 /** Describes what a run would send for each part of the target, without sending anything. */
-export async function outlinesOf(
-  whole: TargetParts,
-  choices: RunChoices,
-): Promise<readonly ReturnType<typeof outlineOf>[]> {
+export async function outlinesOf(whole: TargetParts, choices: RunChoices): Promise<readonly Outline[]> {
   if ((choices.since ?? choices.against) !== undefined)
     warn("--dry-run shows the whole run, because only a recording shows which routes have changed");
   const parts = partsWithRoutes(whole, routeTexts(choices.route));
   const work = await workOf(parts, withSharedSeed(choices));
-  return partsWithScenarios(parts, work.scenarios).map((part) =>
-    outlineOf(part.target, scenariosOfPart(part.target, work.scenarios), work.size, ownIn(part, work, choices)),
-  );
+  return partsWithTests(parts, work.chosen).map((part) => outlineOfPart(part, work, choices));
+}
+
+function outlineOfPart(part: TargetPart, work: Work, choices: RunChoices): Outline {
+  const { target } = part;
+  const tests = testsOfPart(target, work.chosen);
+  if (isOfScenarios(tests)) return outlineOf(target, tests, work.size, ownIn(part, work, choices));
+  const journeys = Object.keys(target.file.journeys ?? {});
+  return { target: target.file.name, requests: {}, faults: {}, scenarios: [JOURNEY.id], journeys, skipped: [] };
 }
 
 /** Says which scenarios this shard runs. Without `--shard`, it runs all. */
@@ -174,20 +181,20 @@ function ownIn(part: TargetPart, { divisions }: Work, { shard }: RunChoices): (s
 async function workOf(parts: TargetParts, choices: RunChoices): Promise<Work> {
   for (const { target } of parts) checkHosts(target.file, choices.allowHost ?? []);
   const texts = routeTexts(choices.route);
-  const chosen = { routes: texts && textsForJourneys(parts, texts), shard: choices.shard };
-  const scenarios = await chosenScenarios(choices, chosen);
-  const size = sizeOf(choices, choices.only === undefined);
   const { shard } = choices;
+  const chosen = await chosenTests(choices, { routes: texts && textsForJourneys(parts, texts), shard });
+  const size = sizeOf(choices, choices.only === undefined);
   const divisions =
-    shard &&
-    parts.map(
-      (part) =>
-        [
-          part.target,
-          divideScenarios(part.target, scenariosOfPart(part.target, scenarios), size, shard.count),
-        ] as const,
-    );
-  return { scenarios, size, divisions: new Map(divisions) };
+    shard && parts.map(({ target }) => [target, divisionOf(target, chosen, size, shard.count)] as const);
+  return { chosen, size, divisions: new Map(divisions) };
+}
+
+function divisionOf(target: Target, chosen: ChosenTests, size: RunSize, count: number): Division {
+  const tests = testsOfPart(target, chosen);
+  if (isOfScenarios(tests)) return divideScenarios(target, tests, size, count);
+  // The routes are known only after recording. So each shard records the journeys itself and tests a share of the
+  // routes.
+  return Array.from({ length: count }, () => [{ scenario: JOURNEY.id }]);
 }
 
 async function runPart(
@@ -196,10 +203,10 @@ async function runPart(
   choices: RunChoices,
   observer: Inspecting,
 ): Promise<FinishedRun> {
-  const { scenarios, size, shard } = work;
+  const { tests, size, shard } = work;
   const directory = resolve(choices.reportDir, part.folder ?? "");
   await using _ = part.folder === undefined ? null : await ReportDirectory.claim(directory);
-  if (shard && !scenarios.some(ownIn(part, work, choices)))
+  if (shard && isOfScenarios(tests) && !tests.some(ownIn(part, work, choices)))
     return await finishIdle({ ...part, shard, seed: size.seed, directory }, observer);
   const { since } = part.target;
   if (since && !since.selectRoutes)
@@ -208,8 +215,7 @@ async function runPart(
     warn(`${flagOf(choices)} selects among the routes of \`journeys\`, so all \`operations\` run`);
   if ((choices.workers ?? 1) > 1 && !part.target.file.journeys)
     warn("--workers shares the routes of `journeys`, so all `operations` run in one process. Use --shard for those");
-  if (part.target.remote?.isDirect)
-    announceBound(part.target, outlineOf(part.target, scenarios, size, ownIn(part, work, choices)));
+  if (part.target.remote?.isDirect) announceBound(part.target, outlineOfPart(part, work, choices));
   const compared = { "the known failures": work.known && hashOf(work.known), "the merge base": since?.base };
   const resumption = resumptionOf(part, { ...choices, seed: size.seed }, { directory, path: work.path, compared });
   for (let bail = choices.bail ?? false; ; bail = false) {
@@ -222,12 +228,12 @@ async function runPart(
 
 /** Returns null if `bail` skipped scenarios, but the final judgement found no failure. */
 async function runOnce(
-  part: TargetPart & Pick<RunOptions, "directory" | "resumption">,
+  part: TargetPart & { readonly directory: string; readonly resumption: Resumption | undefined },
   work: BegunWork,
   choices: RunChoices,
   observer: Inspecting,
 ): Promise<FinishedRun | null> {
-  const { scenarios, size, known, shard } = work;
+  const { tests, size, known, shard } = work;
   const { signal, progress, inspect } = observer;
   const { directory } = part;
   const { bail = false, failOnLimits = false } = choices;
@@ -256,25 +262,13 @@ async function runOnce(
       { ...given, ...(since && { isCompared: true }), ...(known && { knownRoutes: known.flatMap(failingRoutesIn) }) },
       !choices.route?.length,
     );
-    return run(target, scenarios, {
+    const shared: RunOptions = {
       ...options,
-      started: choices.started,
-      notes:
-        choices.route?.length && !part.target.isRelated
-          ? [`--route left out all operations but ${Object.keys(part.target.file.operations).join(", ")}`]
-          : [],
       knowsFailures: known !== undefined,
-      minimises: (judged) =>
-        minimises && (known === undefined || withKnown(reportOf(judged), known).known?.result !== "pass"),
       ...(minimises && { scriptsFor: (judged) => withKnown(reportOf(judged, known), known) }),
       shard,
-      resumption,
-      workers: { count: choices.workers, watch: watched, onEvent: watch.onEvent },
       onEvent: watch.onEvent,
       watch,
-      // Filters a shard's scenarios only here. The shard starts and calibrates as an unsharded run does, so its scenarios
-      // get the same plans.
-      isOwn: ownIn(part, work, choices),
       // `inspect` applies only to a target that the run started. Any other keeps running anyway.
       ...(inspect &&
         part.target.file.start !== undefined && {
@@ -283,12 +277,28 @@ async function runOnce(
             if (finished?.result === "fail" && !signal.aborted) await inspect(finished, copies);
           },
         }),
+    };
+    if (!isOfScenarios(tests)) {
+      const workers = { count: choices.workers, watch: watched, onEvent: watch.onEvent };
+      return runJourneyEngine(target, tests, { ...shared, started: choices.started, resumption, workers });
+    }
+    return runOperationEngine(target, tests, {
+      ...shared,
+      notes:
+        choices.route?.length && !part.target.isRelated
+          ? [`--route left out all operations but ${Object.keys(part.target.file.operations).join(", ")}`]
+          : [],
+      minimises: (judged) =>
+        minimises && (known === undefined || withKnown(reportOf(judged), known).known?.result !== "pass"),
+      // Filters a shard's scenarios only here. The shard starts and calibrates as an unsharded run does, so its scenarios
+      // get the same plans.
+      isOwn: ownIn(part, work, choices),
     });
   };
   const judgement = await runOn(part.target, part.resumption);
   if (since === undefined) return finished === undefined ? await conclude(judgement) : finished;
   const { againstBase } = await import("../against/merge-base.ts");
   const { withRepairs } = await import("../against/base-repairs.ts");
-  const comparing = { part, since, scenarios, known, options, runAgain: runOn };
+  const comparing = { part, since, tests, known, options, runAgain: runOn };
   return await conclude(await withRepairs(await againstBase(judgement, comparing), comparing));
 }

@@ -21,8 +21,8 @@ import { openStage, type Stage } from "../../operations/run/stage.ts";
 import { serversIn, urlOf } from "../../service/backend.ts";
 import type { RunningTarget } from "../../service/running-target.ts";
 import { TrialTraces } from "../../service/trace/trial-traces.ts";
-import { loadScenarios } from "../scenarios.ts";
 import { FIRST_TIMEOUT_MS } from "./fit-run.ts";
+import { journeyNeeds } from "./journey-needs.ts";
 import { sizeOf } from "./run-size.ts";
 import { startsAlike } from "./starts-alike.ts";
 
@@ -48,8 +48,7 @@ export class StartedService implements AsyncDisposable {
     try {
       await emptyOf(options.directory, RUN_FILES);
       await makeLogs(join(options.directory, "logs"));
-      const scenarios = await loadScenarios(["journey"]);
-      const environments = await openEnvironments(target, scenarios, secretsIn(target, options), options);
+      const environments = await openEnvironments(target, journeyNeeds(), secretsIn(target, options), options);
       return new StartedService(target, options, environments, claim);
     } catch (error) {
       await claim[Symbol.asyncDispose]();

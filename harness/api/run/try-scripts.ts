@@ -38,9 +38,8 @@ export async function withTriedScripts(judgement: Judgement, setting: Setting): 
   const report = scriptsFor(judgement);
   const causes = report.known?.result === "pass" ? [] : toldCauses(report).filter(({ isKnown }) => !isKnown);
   const scripts: ScriptTry[] = [];
-  // Each failure of a journey has the same scenario. The script of an operation needs no environment for faults.
-  const stage =
-    (causes[0]?.lead.route && stages.find(({ state }) => state.plans.has(causes[0]?.lead.scenario ?? ""))) || stages[0];
+  // The script of an operation needs no environment for faults, and journeys have only one.
+  const [stage] = stages;
   // A resumed run's clock includes the earlier runs, so limit `from` to the start of this process.
   const budget = { from: Math.max(0, performance.now() - stage.now() / 1000), until: until - WIND_DOWN_MS };
   await using trier = new Trier(stage, new ScriptLimits(budget, setting.size.takesTurns === true));

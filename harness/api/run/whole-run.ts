@@ -75,7 +75,7 @@ export async function pageOfWhole({ report, parts }: WholeRun): Promise<string> 
 
 /**
  * Overwrites the first part's page, report.md, and junit.xml with the joined ones. Its report.json still describes that
- * part, because `replay` and `merge` read it together with the part's history.
+ * part, because `again` and `merge` read it together with the part's history.
  */
 export async function saveWhole(whole: WholeRun, directory: string): Promise<void> {
   if (whole.report.whole === undefined) return;

@@ -3,9 +3,11 @@ import { Failure } from "../../core/fail.ts";
 import { warn } from "../../core/warning.ts";
 import { KEYLESS_KINDS } from "../../model/run/related.ts";
 import type { Scenario } from "../../model/run/scenario.ts";
+import { isOfScenarios, type TestChoice } from "../../model/run/test-choice.ts";
 import { groupOutlinesOf, groupsText, isKeyless } from "../../model/target/related.ts";
 import type { Target } from "../../model/target/target.ts";
 import { runsGroups } from "../../operations/plan/trials/related.ts";
+import type { ChosenTests } from "./chosen-tests.ts";
 
 type Parts<Part> = readonly [Part, ...Part[]];
 
@@ -14,20 +16,28 @@ export function scenariosOfPart({ file, isRelated }: Target, all: readonly Scena
   if (isRelated) return all.filter((scenario) => runsGroups(scenario, kinds));
   // Skips the scenarios of groups here. Only a receiver of deliveries has other work in them.
   const isMoot = (scenario: Scenario): boolean =>
-    runsGroups(scenario, [...KEYLESS_KINDS, "journey"]) ||
+    runsGroups(scenario, KEYLESS_KINDS) ||
     (runsGroups(scenario, kinds) && (file.deliveries === undefined || runsGroups(scenario, ["same"])));
   return all.filter((scenario) => !isMoot(scenario));
 }
 
-/** The parts to which at least one chosen scenario applies. */
-export function partsWithScenarios<Part extends { readonly target: Target }>(
+/** What the engine of this part gets. A part that has nothing to test gets an empty list. */
+export function testsOfPart(target: Target, { scenarios, journeys }: ChosenTests): TestChoice {
+  return (target.file.journeys && journeys) || scenariosOfPart(target, scenarios);
+}
+
+/** The parts to which at least one chosen test applies. */
+export function partsWithTests<Part extends { readonly target: Target }>(
   parts: Parts<Part>,
-  chosen: readonly Scenario[],
+  chosen: ChosenTests,
 ): Parts<Part> {
-  const [first, ...others] = parts.filter(({ target }) => scenariosOfPart(target, chosen).length > 0);
+  const [first, ...others] = parts.filter(({ target }) => {
+    const tests = testsOfPart(target, chosen);
+    return !isOfScenarios(tests) || tests.length > 0;
+  });
   // The first remaining part writes to the top of the report folder, so that no report of an earlier run stays there.
   if (first !== undefined) return [{ ...first, folder: undefined }, ...others];
-  const ids = chosen.map(({ id }) => id).join(", ");
+  const ids = chosen.ids.join(", ");
   const hint = parts.some(({ target }) => target.file.journeys)
     ? ". docs/reference/journeys.md lists the ids that select trials of a journey"
     : "";

@@ -1,8 +1,7 @@
-/** `--route`: narrows the parts of a target file, and the scenario of its journeys. */
+/** `--route`: narrows the parts of a target file. */
 import { Failure } from "../../core/fail.ts";
 import { warn } from "../../core/warning.ts";
-import { namesRoute, noSuchRoute, type RouteChoice } from "../../model/run/route-choice.ts";
-import type { Scenario } from "../../model/run/scenario.ts";
+import { namesRoute, noSuchRoute } from "../../model/run/route-choice.ts";
 import type { TargetPart, TargetParts } from "./target-parts.ts";
 
 export function routeTexts(given: string | readonly string[] = []): readonly string[] | undefined {
@@ -40,19 +39,6 @@ export function partsWithRoutes(parts: TargetParts, texts: readonly string[] | u
       "--route names an operation of the file, so no journey runs. For those, add #journeys to the path of the file",
     );
   return [first, ...others];
-}
-
-/** Adds the route choice to the `journey` scenario. Returns other scenarios unchanged. */
-export function withRouteChoice(scenario: Scenario, chosen: RouteChoice): Scenario {
-  if (scenario.id !== "journey") return scenario;
-  return {
-    ...scenario,
-    chosen,
-    plan(context) {
-      const plan = scenario.plan(context);
-      return "length" in plan ? plan.map((step) => (step.do === "related" ? { ...step, chosen } : step)) : plan;
-    },
-  };
 }
 
 /**

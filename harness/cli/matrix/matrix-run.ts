@@ -82,6 +82,7 @@ function inputsOf({ target, path }: NamedTarget, options: MatrixRunOptions, salt
     "the path of the target": path,
     "the size of the run": JSON.stringify({ ...options.size, seed: undefined }),
     "the choice of scenarios": options.scenarios.map(({ id }) => id).sort(),
+    "the choice of trials": target.file.journeys && JSON.stringify(options.journeys),
     "the choice of servers": environmentArguments(options),
     "--timeout": options.timeoutMs,
   };

@@ -8,7 +8,7 @@ import { reportOf } from "../../api/reports/run-report.ts";
 import { shownPath } from "../../api/reports/shown-path.ts";
 import type { EnvironmentChoices } from "../../api/run/backends.ts";
 import { type SizeOptions, sizeOf } from "../../api/run/run-size.ts";
-import { loadScenarios } from "../../api/scenarios.ts";
+import { chosenTests } from "../../api/target/chosen-tests.ts";
 import { hasColor } from "../../api/terminal/color.ts";
 import { interruption } from "../../api/terminal/interruption.ts";
 import { several } from "../../api/terminal/repeatable-options.ts";
@@ -65,13 +65,13 @@ export function matrixCommand(): Command {
 
 async function runMatrix(paths: readonly string[], options: Options): Promise<number> {
   const targets = await matrixTargets(paths, options.allowHost ?? []);
-  const scenarios = await loadScenarios(options.only, options.except);
+  const { scenarios, journeys } = await chosenTests(options);
   const signal = interruption();
   const directory = resolve(options.reportDir);
   await using _ = await ReportDirectory.claim(directory);
   await emptyOf(directory, ["matrix.json", "matrix.md"]);
   const size = sizeOf(options, options.only === undefined);
-  const shared = { ...options, scenarios, signal, size, timeoutMs: options.timeout };
+  const shared = { ...options, scenarios, journeys, signal, size, timeoutMs: options.timeout };
   const columns: Column[] = [];
   const codes = new Set<number>();
   for (const one of targets) {

@@ -29,6 +29,8 @@ export interface RouteChoice {
   readonly fuzz?: JourneyFuzz;
   /** For `again`, and the base of `--against`: the failures of earlier runs replace the listed trials. */
   readonly again?: SavedFailures;
+  /** The recipe of one failure: only this recorded request, with its baselines and the given trials. */
+  readonly only?: { readonly group: string; readonly trials: readonly TrialPlan[] };
 }
 
 export interface SavedFailures {

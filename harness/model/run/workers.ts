@@ -2,9 +2,9 @@
 
 import type { Event } from "./event.ts";
 import type { CellCount } from "./progress.ts";
+import type { RouteChoice } from "./route-choice.ts";
 import type { RouteGroup } from "./route-group.ts";
 import type { ProgressEntry } from "./saved-progress.ts";
-import type { RelatedStep } from "./scenario.ts";
 
 export type WorkerMessage =
   | { readonly type: "event"; readonly event: Event }
@@ -32,7 +32,7 @@ export interface RunningWorker {
 export interface Workers {
   /** How many processes should share this many routes. `obstacle` says why copies of the service would collide. */
   countFor(routes: number, obstacle: string | undefined): number;
-  start(step: RelatedStep, onMessage: (message: WorkerMessage) => void): RunningWorker;
+  start(chosen: RouteChoice, onMessage: (message: WorkerMessage) => void): RunningWorker;
   /** Writes an event of a worker to the history. */
   record(event: Event): void;
 }

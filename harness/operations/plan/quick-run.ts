@@ -12,7 +12,7 @@ export function repeatsOf({ isCoreOnly, samples }: PlanContext): number {
   return isCoreOnly ? 1 : samples;
 }
 
-export function isQuick({ samples }: PlanContext): boolean {
+export function isQuick({ samples }: Pick<PlanContext, "samples">): boolean {
   return samples <= QUICK_SAMPLES;
 }
 

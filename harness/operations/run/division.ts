@@ -31,9 +31,6 @@ interface Weighed {
 const SKIPPED_MS = 1;
 
 export function divideScenarios(target: Target, all: readonly Scenario[], size: RunSize, count: number): Division {
-  // The routes are known only after recording. So each shard records the journeys itself and tests a share of the
-  // routes.
-  if (target.file.journeys) return Array.from({ length: count }, () => all.map(({ id }) => ({ scenario: id })));
   const weighed = all.map((scenario): Weighed => {
     const context = expectedContext(target, sizeFor(all, size), scenario);
     const plan = planOf(scenario, context);

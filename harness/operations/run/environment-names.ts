@@ -21,6 +21,9 @@ const SPARES_MAX = 2;
  */
 const CHEAP_START_MS = { quick: 2_000, usual: 4_000, withJobs: 8_000 };
 
+/** What one scenario, or the journeys, need from their environment. */
+export type EnvironmentNeeds = Pick<Scenario, "faulty" | "usesLinks" | "usesStoreProxy">;
+
 interface EnvironmentNames {
   readonly names: readonly StageName[];
   /** Extra environments, which start only if the run's first replica was ready within `withinMs`. */
@@ -29,7 +32,7 @@ interface EnvironmentNames {
 
 export function environmentNames(
   target: Target,
-  scenarios: readonly Scenario[],
+  scenarios: readonly EnvironmentNeeds[],
   size: RunSize,
   backends?: Partial<Backends>,
 ): EnvironmentNames {
@@ -58,7 +61,7 @@ function faultyEnvironmentsMax({ file }: Target, { takesTurns, interleavings }: 
   return FAULTY_ENVIRONMENTS_MAX[takesTurns ? "quick" : "usual"];
 }
 
-function stageNames(target: Target, scenarios: readonly Scenario[], faultyMax: number): readonly StageName[] {
+function stageNames(target: Target, scenarios: readonly EnvironmentNeeds[], faultyMax: number): readonly StageName[] {
   // Use one environment. On a shared broker, two would consume each other's messages. A group of related requests must
   // not overlap with other requests.
   if (usesGivenBroker(target.file) || target.isRelated) return ["faulty-1"];

@@ -6,7 +6,6 @@
 import { join } from "node:path";
 import type { StageName } from "../../model/run/event.ts";
 import type { Progress } from "../../model/run/progress.ts";
-import type { Scenario } from "../../model/run/scenario.ts";
 import { newCallsOf, type Target } from "../../model/target/target.ts";
 import type { Backends } from "../../service/backend.ts";
 import { usesGivenBroker } from "../../service/broker/rabbitmq.ts";
@@ -18,7 +17,7 @@ import { failingTogether } from "../../service/start/failing-together.ts";
 import { Preparation } from "../../service/start/preparation.ts";
 import { STORES, sqliteControls, sqliteControlsBelow } from "../../service/stores/list.ts";
 import { needsStatements } from "./calibration/learn-statements.ts";
-import { environmentNames, startsOnItsOwn } from "./environment-names.ts";
+import { type EnvironmentNeeds, environmentNames, startsOnItsOwn } from "./environment-names.ts";
 import { LINKED_STAGE } from "./faulty-queue.ts";
 import { HeadStart, type StartTurn } from "./head-start.ts";
 import { limitedEnvironment, type OpenEnvironment } from "./limited-environment.ts";
@@ -60,7 +59,7 @@ export interface Environments extends AsyncDisposable {
 /** Starts the environments, and resolves as soon as the first one can be used for the calibration. */
 export async function openEnvironments(
   target: Target,
-  scenarios: readonly Scenario[],
+  scenarios: readonly EnvironmentNeeds[],
   secrets: readonly string[],
   options: EnvironmentsOptions,
 ): Promise<Environments> {
@@ -172,7 +171,7 @@ export async function openEnvironments(
 }
 
 /** The proxies that at least one environment needs. With `needsProxy`, every environment gets the store proxy. */
-export function proxiesOf({ file, isRelated }: Target, scenarios: readonly Scenario[], isPlain = false) {
+export function proxiesOf({ file, isRelated }: Target, scenarios: readonly EnvironmentNeeds[], isPlain = false) {
   const apart = scenarios.filter(({ faulty }) => faulty);
   const needsProxy = isRelated === true || (!isPlain && Object.values(file.operations).some(needsStatements));
   const usesStoreProxy = needsProxy || apart.some((scenario) => scenario.usesStoreProxy);

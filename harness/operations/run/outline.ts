@@ -56,7 +56,6 @@ export function outlineOf(
     ...(remote?.isDirect && { bound: boundOf(remote, Math.max(...requests.values())) }),
     faults: Object.fromEntries(faults),
     scenarios: finished,
-    ...(target.file.journeys && { journeys: Object.keys(target.file.journeys) }),
     skipped,
   };
 }

@@ -29,7 +29,7 @@ export interface FactsOptions {
   readonly explores?: true;
   readonly resumption?: Resumption | undefined;
   /** The results of the calibration, the sample requests sent before the scenarios. */
-  readonly found?: Pick<Calibration, "notes" | "foreignColumns" | "totals" | "statements">;
+  readonly found?: Partial<Pick<Calibration, "notes" | "foreignColumns" | "totals" | "statements">>;
 }
 
 export function runFactsOf(stage: Stage, options: FactsOptions): RunFacts {
@@ -74,8 +74,8 @@ export function runFactsOf(stage: Stage, options: FactsOptions): RunFacts {
             text: redacted(write.text, secrets),
           })),
           ...callFactsOf(operation, running.dependencies?.plans.of(name)),
-          ...(found?.totals[name] && { totals: found.totals[name] }),
-          ...(found?.foreignColumns[name]?.length && { foreignColumns: found.foreignColumns[name] }),
+          ...(found?.totals?.[name] && { totals: found.totals[name] }),
+          ...(found?.foreignColumns?.[name]?.length && { foreignColumns: found.foreignColumns[name] }),
         }),
       ),
     },

@@ -16,7 +16,6 @@ export function planOf(scenario: Scenario, context: PlanContext): Plan {
       skip: "this part of the target file has only groups, and none that this scenario tests",
       kind: "no-such-group",
     };
-  if (context.groups?.includes("journey")) return planIfPossible(scenario, context);
   const [first, ...others] = context.endpoints.filter((one) => scenario.sendsFailures || !one.compensation?.isPlain);
   if (first === undefined) return { skip: "the request of each operation fails by design", kind: "only-failures" };
   const plan = planIfPossible(scenario, { ...context, endpoints: [first, ...others] });
@@ -26,7 +25,7 @@ export function planOf(scenario: Scenario, context: PlanContext): Plan {
 }
 
 /**
- * Turns off quick mode when only one scenario runs, so that it gets all its faults. `replay` needs this, because an
+ * Turns off quick mode when only one scenario runs, so that it gets all its faults. `again` needs this, because an
  * older version's quick run may have failed at a fault that quick mode now skips.
  */
 export function sizeFor(scenarios: readonly Scenario[], size: RunSize): RunSize {

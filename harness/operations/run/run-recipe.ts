@@ -6,9 +6,9 @@ import { endClients } from "./claims/last-retries.ts";
 import { play } from "./scenario-runner.ts";
 import type { Stage } from "./stage.ts";
 
-export async function runRecipe(stage: Stage, id: string, steps: readonly Step[], playSteps = play): Promise<void> {
+export async function runRecipe(stage: Stage, id: string, steps: readonly Step[]): Promise<void> {
   try {
-    await playSteps(stage, recipeScenario({ steps, isFaulty: stage.name !== "calm" }, id), steps);
+    await play(stage, recipeScenario({ steps, isFaulty: stage.name !== "calm" }, id), steps);
   } finally {
     await endClients(stage, false);
   }

@@ -5,15 +5,11 @@
  */
 
 import { setMaxListeners } from "node:events";
-import { Failure } from "../../core/fail.ts";
 import { STORE_LOSSES } from "../../model/run/fault-nature.ts";
 import type { Progress } from "../../model/run/progress.ts";
 import type { Plan, Scenario } from "../../model/run/scenario.ts";
-import type { SkipKind } from "../../model/run/skip-kind.ts";
-import { OpenTransaction } from "../../service/stores/open-transaction.ts";
 import { Budget, type BudgetWatch, harmRankOf } from "./budget.ts";
 import { expectedMs } from "./expected-time.ts";
-import { failedRestart } from "./failed-restart.ts";
 import {
   byYield,
   FaultyQueue,
@@ -26,10 +22,10 @@ import {
 } from "./faulty-queue.ts";
 import { planContextOf, type RunSize } from "./plan-context.ts";
 import { untilRefundsAreDue } from "./record-calls.ts";
-import { Spent } from "./remote/meter.ts";
-import { RACE, spendingRankOf, withinAllowance } from "./remote/within-cap.ts";
+import { spendingRankOf, withinAllowance } from "./remote/within-cap.ts";
 import { exercisesOf, hasNetworkFault, planOf, sizeFor } from "./run-plan.ts";
 import { play } from "./scenario-runner.ts";
+import { ENDED_EARLY, playOrSkip, skip } from "./skips.ts";
 import type { Stage, TrialWatch } from "./stage.ts";
 import { overhear } from "./trace/overheard.ts";
 import { WorkLesson } from "./work/work-lesson.ts";
@@ -64,7 +60,6 @@ const OPENING_YIELD = 10;
 /** With this many faulty environments, the longest chain of scenarios decides how long the run takes. */
 const WIDE_ENVIRONMENTS_MIN = 4;
 
-export const ENDED_EARLY = { reason: "left out, because the run ended early", kind: "left-out" } as const;
 const FAILED_EARLY = {
   reason: "--quick left out the remaining trials of a slow group, because it had failed",
   kind: "quick",
@@ -195,65 +190,15 @@ function longestFirst(scenarios: readonly Scenario[], { target, running }: Stage
 }
 
 /** Plays the plan. Records the scenario as skipped if it has none, or if the budget cuts it short. */
-export async function runOne(
-  stage: Stage,
-  scenario: Scenario,
-  plan: Plan,
-  budget: Budget,
-  playSteps = play,
-): Promise<void> {
+async function runOne(stage: Stage, scenario: Scenario, plan: Plan, budget: Budget): Promise<void> {
   if ("skip" in plan) return skip(stage, scenario, { reason: plan.skip, kind: plan.kind ?? "other" });
   if ("lacking" in plan) return skip(stage, scenario, { reason: plan.lacking, kind: "other", isLacking: true });
   stage.state.plans.set(scenario.id, { steps: plan, running: stage.running });
-  try {
+  await playOrSkip(stage, scenario, budget, async () => {
     if (STORE_LOSSES.includes(scenario.id)) await untilRefundsAreDue(stage);
     using _ = overhear(stage, scenario.id, plan);
-    stage.state.played.set(scenario.id, await playSteps(stage, scenario, plan));
-    // The budget may have aborted requests of the scenario's last step.
-    budget.signal.throwIfAborted();
-  } catch (error) {
-    if (budget.signal.aborted)
-      return skip(stage, scenario, { reason: budget.skip.skip, kind: budget.skip.kind, isCutShort: true });
-    if (error instanceof OpenTransaction) {
-      await restartAround(stage, error.release);
-      return skip(stage, scenario, { reason: error.message, kind: "other", isCutShort: true, isLacking: true });
-    }
-    if (error instanceof Spent) {
-      const isLacking = error.kind !== "no-objects" || scenario.id === RACE;
-      return skip(stage, scenario, { reason: error.message, kind: error.kind, isCutShort: true, isLacking });
-    }
-    if (error instanceof Failure && error.service?.at === "start") {
-      stage.state.hasFailedRestart = true;
-      throw failedRestart(error, scenario.id);
-    }
-    if (!(error instanceof Failure && error.code === "unavailable")) throw error;
-    skip(stage, scenario, { reason: error.message, kind: "other" });
-  }
-}
-
-/** Calls `meanwhile` while all processes of the service are down. */
-async function restartAround(
-  { running: { urls, controls, workers } }: Stage,
-  meanwhile: () => Promise<void>,
-): Promise<void> {
-  const names = workers?.all.map(({ name }) => name) ?? [];
-  await Promise.all([
-    ...urls.map((_, replica) => controls.kill?.(replica)),
-    ...names.map((name) => workers?.kill(name)),
-  ]);
-  await meanwhile();
-  await Promise.all([
-    ...urls.map((_, replica) => controls.restart?.(replica)),
-    ...names.map((name) => workers?.untilBack(name)),
-  ]);
-}
-
-export function skip(
-  { journal, now }: Stage,
-  { id, title }: Scenario,
-  why: { readonly reason: string; readonly kind: SkipKind; readonly isLacking?: boolean; readonly isCutShort?: true },
-): void {
-  journal.record({ type: "scenario", at: now(), id, state: "skipped", title, ...why });
+    return await play(stage, scenario, plan);
+  });
 }
 
 /**

@@ -10,7 +10,7 @@ import { serviceDirectory } from "../../../service/sandbox/copy-extent.ts";
 import { withoutLinks } from "../../../service/sandbox/paths.ts";
 import type { ProjectCopy } from "../../../service/sandbox/project-copy.ts";
 import { beginInputs, type Present, type RunInputs, settingChangesOf } from "../../resume/run-inputs.ts";
-import type { RunOptions } from "../../run/engine.ts";
+import type { RunOptions } from "../../run/run-options.ts";
 
 /** Throws if it cannot tell what the base uses. `options` are those of the branch. */
 export function baseInputsOf(target: DescribedTarget, copy: ProjectCopy, salt: string, options: RunOptions): Present {

@@ -1,11 +1,11 @@
 /** Names each piece of the work that a run wants from the merge base. A kept result serves a run if it has them all. */
 import { hash } from "node:crypto";
 import type { RouteChoice } from "../../../model/run/route-choice.ts";
-import type { Scenario } from "../../../model/run/scenario.ts";
+import { isOfScenarios, type TestChoice } from "../../../model/run/test-choice.ts";
 
 /** `setting` has whatever else the branch has decided for the base. */
-export function piecesOf(scenarios: readonly Pick<Scenario, "id" | "chosen">[], setting: object): readonly string[] {
-  const pieces = scenarios.flatMap(({ id, chosen }) => (chosen?.again ? piecesOfJourney(chosen) : [id]));
+export function piecesOf(tests: TestChoice, setting: object): readonly string[] {
+  const pieces = isOfScenarios(tests) ? tests.map(({ id }) => id) : piecesOfJourney(tests);
   // Whether a failure was rare on the branch is chance, and does not make it another trial.
   const textOf = (piece: unknown) => JSON.stringify(piece, (key, one) => (key === "isIntermittent" ? undefined : one));
   return [...new Set([setting, ...pieces].map((piece) => hash("sha256", textOf(piece), "base64url").slice(0, 16)))];

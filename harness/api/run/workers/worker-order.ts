@@ -1,8 +1,8 @@
 /** All that a worker process gets from the main process. It reads no target file and no command line itself. */
 
 import type { RunFacts } from "../../../model/run/event.ts";
+import type { RouteChoice } from "../../../model/run/route-choice.ts";
 import type { EarlierRuns } from "../../../model/run/saved-progress.ts";
-import type { RelatedStep } from "../../../model/run/scenario.ts";
 import type { KeptSecrets } from "../../../model/target/secrets.ts";
 import type { WatchedCall } from "../../../model/target/selection.ts";
 import type { Target } from "../../../model/target/target.ts";
@@ -21,7 +21,7 @@ export interface WorkerOrder {
   readonly environmentSecrets: KeptSecrets;
   /** With `--since`: the calls that were added to the service's code. The worker reports which of them run. */
   readonly newCalls: readonly WatchedCall[] | undefined;
-  readonly step: RelatedStep;
+  readonly chosen: RouteChoice;
   readonly options: WorkerOptions;
   readonly prepared: Prepared;
   readonly numbering: Numbering;

@@ -12,15 +12,16 @@ import type { RouteWatch } from "../../../journeys/journey-context.ts";
 import { scriptMemoryOf } from "../../../journeys/trials/replay/script-service.ts";
 import { HISTORY_FORMAT } from "../../../model/run/event.ts";
 import type { Progress } from "../../../model/run/progress.ts";
+import { JOURNEY } from "../../../model/run/test-choice.ts";
 import type { WorkerMessage } from "../../../model/run/workers.ts";
 import { keepInherited, keepSecret, redacted, secretsOf } from "../../../model/target/secrets.ts";
-import { calibrate } from "../../../operations/run/calibration/calibrate.ts";
 import { openEnvironments } from "../../../operations/run/environments.ts";
+import { greet } from "../../../operations/run/greet.ts";
 import { serversIn, urlOf } from "../../../service/backend.ts";
 import { Preparation } from "../../../service/start/preparation.ts";
-import { loadScenarios } from "../../scenarios.ts";
 import { FailureWatch } from "../failure-watch.ts";
-import { JourneyEngine } from "../journey-engine.ts";
+import { playJourneys } from "../journey-engine.ts";
+import { journeyNeeds } from "../journey-needs.ts";
 import { withRoutesInCode } from "../routes-in-code.ts";
 import { inAnother, stageMaker } from "../stages.ts";
 import type { ToWorker, WorkerOrder } from "./worker-order.ts";
@@ -63,27 +64,23 @@ async function work(order: WorkerOrder): Promise<void> {
 }
 
 async function testShare(order: WorkerOrder, secrets: readonly string[]): Promise<void> {
-  const { step, run, numbering, earlier, newCalls, leftMs } = order;
+  const { chosen, run, numbering, earlier, newCalls, leftMs } = order;
   const endsAt = leftMs && performance.now() + leftMs;
   const target = await withRoutesInCode({ ...order.target, ...(newCalls && { newCalls: { all: newCalls } }) }, false);
-  const scenarios = await loadScenarios(["journey"]);
   const options = { ...order.options, signal, progress: SILENT, preparation: new Preparation(order.prepared) };
   await makeLogs(join(options.directory, "logs"));
-  await using environments = await openEnvironments(target, scenarios, secrets, options);
+  await using environments = await openEnvironments(target, journeyNeeds(), secrets, options);
   const watch = new FailureWatch({ ...order.watch, bail: false }, SILENT);
   watch.onEvent({ type: "run", format: HISTORY_FORMAT, at: 0, run });
   journal = new Journal(order.history, watch.onEvent, devNull);
   journal.listen((event) => {
     // The main process records the start and the end of the journey.
-    if (event.type !== "scenario" || event.id !== "journey") send({ type: "event", event });
+    if (event.type !== "scenario" || event.id !== JOURNEY.id) send({ type: "event", event });
   });
   const stageOf = stageMaker(target, journal, secrets, options, numbering);
-  const { stages } = await calibrate([stageOf(environments.first)], { ...options, scenarios });
-  const engine = new JourneyEngine({
-    progressLog: { earlier, append: (entries) => send({ type: "progress", entries }) },
-    withAnother: inAnother(environments, target, stageOf),
-  });
-  const own = watch.routesOf("journey");
+  const stage = stageOf(environments.first);
+  await greet(stage, performance.now());
+  const own = watch.routesOf(JOURNEY.id);
   let sendCount = (): void => undefined;
   const trialWatch: RouteWatch = {
     ...own,
@@ -102,7 +99,12 @@ async function testShare(order: WorkerOrder, secrets: readonly string[]): Promis
       send({ type: "failure", group });
     },
   };
-  for (const scenario of scenarios) await engine.play(stages[0], scenario, [step], { trialWatch });
+  await playJourneys(stage, chosen, {
+    size: options.size,
+    progressLog: { earlier, append: (entries) => send({ type: "progress", entries }) },
+    withAnother: inAnother(environments, target, stageOf),
+    trialWatch,
+  });
   sendCount();
   end();
 }

@@ -6,8 +6,8 @@ import { closeSync, openSync } from "node:fs";
 import { join } from "node:path";
 import { warn } from "../../../core/warning.ts";
 import type { Event, RunFacts } from "../../../model/run/event.ts";
+import type { RouteChoice } from "../../../model/run/route-choice.ts";
 import type { EarlierRuns } from "../../../model/run/saved-progress.ts";
-import type { RelatedStep } from "../../../model/run/scenario.ts";
 import type { RunningWorker, WorkerMessage, Workers } from "../../../model/run/workers.ts";
 import { keptSecrets } from "../../../model/target/secrets.ts";
 import type { Environments } from "../../../operations/run/environments.ts";
@@ -71,7 +71,7 @@ export class WorkerProcesses implements Workers, AsyncDisposable {
     this.#choices.onEvent(event);
   }
 
-  start(step: RelatedStep, onMessage: (message: WorkerMessage) => void): RunningWorker {
+  start(chosen: RouteChoice, onMessage: (message: WorkerMessage) => void): RunningWorker {
     const number = this.#children.length + 2;
     const directory = join(this.#options.directory, "logs", `worker-${number}`);
     const log = openSync(`${directory}.log`, "w");
@@ -97,7 +97,7 @@ export class WorkerProcesses implements Workers, AsyncDisposable {
         ),
       );
     });
-    send(child, this.#orderOf(step, number, directory));
+    send(child, this.#orderOf(chosen, number, directory));
     const stop = (): void => {
       send(child, "stop");
       const timer = setTimeout(() => child.kill("SIGKILL"), STOP_MS.records);
@@ -118,11 +118,11 @@ export class WorkerProcesses implements Workers, AsyncDisposable {
     return scenariosUntil && scenariosUntil - performance.now();
   }
 
-  #orderOf(step: RelatedStep, number: number, directory: string): WorkerOrder {
+  #orderOf(chosen: RouteChoice, number: number, directory: string): WorkerOrder {
     const { stage, run, environments, numbering, earlier = NO_RUNS } = this.#setting;
     const { since, sources: _, texts: __, routesInCode: ___, ...target } = stage.target;
     const { size, backends = {}, timeoutMs } = this.#options;
-    const { journey, routes = [] } = step.chosen?.share ?? {};
+    const { journey, routes = [] } = chosen.share ?? {};
     const own = earlier.routes.filter(
       (one) => one.journey === journey && one.records.some(({ group }) => routes.includes(group.facts.route)),
     );
@@ -130,7 +130,7 @@ export class WorkerProcesses implements Workers, AsyncDisposable {
       target,
       environmentSecrets: keptSecrets(),
       newCalls: since?.newCalls?.all,
-      step,
+      chosen,
       options: { size, backends, directory, timeoutMs },
       prepared: environments.preparation.done,
       numbering: {

@@ -8,9 +8,9 @@
 import { addAbortListener } from "node:events";
 import { Failure } from "../../../core/fail.ts";
 import type { CellCount } from "../../../model/run/progress.ts";
+import type { RouteChoice } from "../../../model/run/route-choice.ts";
 import { sharesOf } from "../../../model/run/route-deal.ts";
 import type { RouteGroup } from "../../../model/run/route-group.ts";
-import type { RelatedStep } from "../../../model/run/scenario.ts";
 import { SITUATION_IDS } from "../../../model/run/scorecard.ts";
 import { groupFromStored, routeEvent } from "../../../model/run/stored-route.ts";
 import type { RunningWorker, WorkerMessage } from "../../../model/run/workers.ts";
@@ -49,7 +49,7 @@ export class WorkerPool {
   }
 
   /** Starts the workers, and returns the number of processes. `wanted` are the requests that get all their trials. */
-  async deal(step: RelatedStep, all: readonly JourneyRequest[], wanted: readonly JourneyRequest[]): Promise<number> {
+  async deal(whole: RouteChoice, all: readonly JourneyRequest[], wanted: readonly JourneyRequest[]): Promise<number> {
     const { name: journey, file, service, hasNamedRoutes } = this.#journey;
     const { workers } = service;
     const writing = wanted.filter(({ changes, answer }) => changes.length > 0 && answer !== "untested");
@@ -62,13 +62,13 @@ export class WorkerPool {
     for (const own of shares) {
       const elsewhere = [...routes].filter((route) => !own.includes(route));
       const chosen = {
-        ...step.chosen,
+        ...whole,
         shard: undefined,
         share: { journey, routes: own, elsewhere, processes, hasNamedRoutes },
       };
       const share: Share = {
         routes: own,
-        worker: workers.start({ ...step, chosen }, (message) => this.#receive(share, message)),
+        worker: workers.start(chosen, (message) => this.#receive(share, message)),
         count: { done: 0, left: own.length * SITUATION_IDS.length, routes: { done: 0, all: own.length } },
         isDone: false,
       };

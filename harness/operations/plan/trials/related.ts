@@ -16,7 +16,7 @@ const ROUNDS = { least: 3, most: 12 };
 export function groupNeed(kind: GroupKind): Need {
   const section = kind === "once" || kind === "scheduled" ? "operations" : "related";
   return {
-    text: kind === "journey" ? "`journeys`" : `\`${section}.*.${kind}\``,
+    text: `\`${section}.*.${kind}\``,
     unmet({ groups, endpoints }) {
       if (groups?.includes(kind)) return null;
       const hasDeliveries = endpoints.some(({ delivery }) => delivery !== null);

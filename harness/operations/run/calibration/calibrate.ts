@@ -16,7 +16,6 @@
  * phases. The speed is measured after that, because their start slows the target and would make the run smaller.
  */
 
-import { setTimeout as sleep } from "node:timers/promises";
 import { Failure } from "../../../core/fail.ts";
 import { settleAll } from "../../../core/settle-all.ts";
 import type { Sizing, Speed } from "../../../model/run/load.ts";
@@ -24,6 +23,7 @@ import type { Scenario } from "../../../model/run/scenario.ts";
 import { patternsText } from "../../../model/target/contract.ts";
 import type { Target } from "../../../model/target/target.ts";
 import type { Backends } from "../../../service/backend.ts";
+import { greet } from "../greet.ts";
 import type { RunSize } from "../plan-context.ts";
 import { learnRequest } from "../remote/learn-request.ts";
 import { openList } from "../remote/open-list.ts";
@@ -51,9 +51,6 @@ import { sizingOf } from "./sizing.ts";
 import { webhookNotes } from "./webhook-notes.ts";
 import { learnWithoutWrites } from "./without-writes.ts";
 
-/** How long to watch for statements that the target sends on a timer. */
-const BACKGROUND_MS = 600;
-
 /** What a run will do after its calibration. */
 export interface PlannedRun {
   readonly scenarios: readonly Scenario[];
@@ -62,8 +59,6 @@ export interface PlannedRun {
   readonly fitsExcept?: FixedLoad;
   /** Resolves to the other environments when they have started. */
   readonly later?: Promise<readonly Stage[]>;
-  /** The `performance.now` time at which the first environment was ready. Default: now. */
-  readonly upAt?: number | undefined;
   readonly backends?: Partial<Backends>;
 }
 
@@ -112,7 +107,7 @@ export async function calibrate([given]: readonly [Stage], run?: PlannedRun | Pl
   }));
   // Avoid an unhandled rejection: an earlier phase may fail before `later` is awaited.
   later.catch(() => undefined);
-  await greet(given, (run && "upAt" in run && run.upAt) || performance.now());
+  await greet(given, performance.now());
   // Groups of related messages use only one environment.
   if (given.target.isRelated) return forGroups([given], run);
   const { stage, notes: ofRequest } = await withLearnedRequest(given);
@@ -193,21 +188,6 @@ async function withKeylessRepeats(found: Found & Fitted): Promise<Found & Fitted
   return { ...found, stages, notes: [...found.notes, ...notes] };
 }
 
-/** Learns the background statements, which a replica sends before it gets any request. Then logs the callers in. */
-async function greet({ running, sessions, state, signal, target }: Stage, upAt: number): Promise<void> {
-  const leftMs = upAt + BACKGROUND_MS - performance.now();
-  // A journey watches the idle service and calls `stopLearning` itself. Do it here only if a caller must log in or be
-  // set up first.
-  const proxies =
-    target.file.journeys && Object.values(target.file.callers).every((one) => !one.login && !one.setup)
-      ? []
-      : running.storeProxies;
-  if (proxies.length > 0 && leftMs > 0) await sleep(leftMs, undefined, { signal });
-  for (const proxy of proxies) proxy.stopLearning();
-  await state.rules?.begin(signal);
-  await sessions.open();
-}
-
 interface WithSetups {
   readonly first: Stage;
   readonly rules: RowRules;
@@ -244,9 +224,8 @@ async function forGroups(stages: Stages, run: PlannedRun | PlannedLoad | undefin
   if (run === undefined || "isShared" in run)
     throw new Failure("usage", `${name}: found only groups of related messages, which only \`idemproof run\` tests`);
   const found = { repeatsReference: true, notes: [], foreignColumns: {}, totals: {}, bestMs: {} };
-  // Do not watch the tables for a journey. It finds changes by comparing snapshots of the stores.
-  const tables = stages[0].target.file.journeys ? null : await watchTables(stages[0], run.backends);
-  return { ...found, stages, [Symbol.asyncDispose]: async () => tables?.[Symbol.asyncDispose]() };
+  const tables = await watchTables(stages[0], run.backends);
+  return { ...found, stages, [Symbol.asyncDispose]: async () => tables[Symbol.asyncDispose]() };
 }
 
 /** Measures the speed and then learns the statements, because the timeout decides how long a request can be held. */

@@ -27,7 +27,7 @@ const overheard = new WeakMap<Stage["state"], Map<string, Overheard>>();
  * environment meanwhile. Journeys use `TrialTraces` instead.
  */
 export function overhear(stage: Stage, id: string, plan: readonly Step[]): Disposable | undefined {
-  if (!plan.some((step) => step.do === "related" && step.kind !== "journey")) return undefined;
+  if (!plan.some((step) => step.do === "related")) return undefined;
   const own = { heard: new HeardSteps(), scenario: { id, from: stage.now(), senders: new Map() } };
   overheard.set(stage.state, (overheard.get(stage.state) ?? new Map()).set(id, own));
   return { [Symbol.dispose]: listenToScenarios(stage, own.heard, [own.scenario]) };

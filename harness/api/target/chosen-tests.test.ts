@@ -3,9 +3,13 @@ import { PHASES } from "../../journeys/trials/columns/list.ts";
 import { isPhaseChosen } from "../../journeys/trials/schedule/chosen-phases.ts";
 import { KEY_SITUATIONS } from "../../model/run/key-checks.ts";
 import { loadScenarios } from "../scenarios.ts";
-import { chosenScenarios } from "./journey-scenario.ts";
+import { chosenTests } from "./chosen-tests.ts";
 
-const idsOf = async (choice: object) => (await chosenScenarios(choice, {})).map(({ id }) => id);
+async function idsOf(choice: object): Promise<readonly string[]> {
+  const { journeys, scenarios } = await chosenTests(choice);
+  return [...(journeys ? ["journey"] : []), ...scenarios.map(({ id }) => id)];
+}
+
 const titlesOf = (choice: object) =>
   PHASES.filter((one) => one.scenarios && isPhaseChosen(one, { ...choice, headings: [] })).map(({ title }) => title);
 
@@ -18,6 +22,7 @@ test("a journey runs for an id that selects one of its trials or checks, and for
   expect(await idsOf({ only: ["retry-after-answer"] })).toEqual(["journey", "retry-after-answer"]);
   expect(await idsOf({ only: ["missing-key"] })).toContain("journey");
   expect(await idsOf({ only: ["skewed-clock"] })).toEqual(["skewed-clock"]);
+  expect(await idsOf({ only: ["journey"] })).toEqual(["journey"]);
   expect(await idsOf({ except: ["journey"] })).not.toContain("journey");
 });
 

@@ -1,0 +1,12 @@
+import type { RouteWatch } from "../../journeys/journey-context.ts";
+import type { ScenarioWatch } from "../../operations/run/running-order.ts";
+
+/** Watches both engines. */
+export interface RunWatch extends ScenarioWatch {
+  /** Returns functions that judge the routes of journeys while their trials run. */
+  routesOf(scenario: string): Pick<RouteWatch, "fail" | "isUnknown" | "hasNewFailure">;
+  /** The time that the merge base will need after the trials. */
+  readonly baseMs?: number;
+  /** Called when a phase of a journey begins, such as its recording. */
+  beginPhase?(title: string): void;
+}
