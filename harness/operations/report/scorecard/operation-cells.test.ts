@@ -52,7 +52,7 @@ function testedIn({ routes = [] }: Report): readonly string[] {
 
 test("each scenario has a column, and each column has scenarios that exist", async () => {
   const ids = (await loadScenarios()).map(({ id }) => id);
-  expect(ids.filter((id) => columnsOfScenario(id).length === 0)).toEqual(["journey"]);
+  expect(ids.filter((id) => columnsOfScenario(id).length === 0)).toEqual([]);
   for (const column of SITUATION_IDS) expect(scenariosThatEarn(column)).not.toEqual([]);
   expect(SITUATION_IDS.flatMap(scenariosThatEarn).filter((id) => !ids.includes(id))).toEqual([]);
 });
