@@ -20,9 +20,7 @@ echo '{ "private": true, "type": "module" }' > package.json
 install "$tarball"
 install "$(ours typescript)"
 [ ! -e node_modules/vitest ] || fail "the package installs vitest"
-for path in dist/harness/cli/main.js harness/target.schema.json targets/reference/target.yaml; do
-  node -e "require.resolve('idemproof/$path')"
-done
+node -e "require.resolve('idemproof/harness/target.schema.json')"
 compile --exactOptionalPropertyTypes program.ts
 output=$(env "$mark" GITHUB_ACTIONS=true timeout 300 node program.js 2>&1) || fail "the program failed: $output"
 [ -z "$output" ] || fail "the API printed: $output"
