@@ -32,14 +32,13 @@ export async function storedWhole(
   folder: string,
   progress: Pick<Progress, "computing">,
   compared = async ({ report }: StoredRun): Promise<Report> => report,
-  read = storedRun,
 ): Promise<WholeRun | null> {
   const places = await partsBeside(join(folder, HISTORY));
   const finished: FinishedRun[] = [];
   for (const place of places) {
     const directory = join(folder, place.folder);
     if (place.result === "untested" || (finished.length > 0 && !existsSync(join(directory, HISTORY)))) break;
-    const { report: found, judgement } = await read(join(directory, HISTORY), progress);
+    const { report: found, judgement } = await storedRun(join(directory, HISTORY), progress);
     if (judgement === null) throw new Failure("usage", `${directory}: found the history of a client, expected a part`);
     const report = await compared({ report: found, judgement });
     finished.push({ report, judgement, directory, result: resultOf(report) });

@@ -5,7 +5,6 @@ import { clientReportOf } from "../clients/report/make-client-report.ts";
 import { Failure, messageOf } from "../core/fail.ts";
 import { readAnyHistory } from "../history/read-history.ts";
 import type { Judgement } from "../model/judging/judgement.ts";
-import type { RunHistory } from "../model/run/history.ts";
 import type { Progress } from "../model/run/progress.ts";
 import { withFit } from "../operations/report/with-fit.ts";
 import type { Report } from "../report/report.ts";
@@ -20,17 +19,13 @@ export interface StoredRun {
 
 /**
  * Reads and judges a history file. Skips schema validation, because the file may have millions of lines, and Idemproof
- * wrote them. `edited` changes the history before it is judged.
+ * wrote them.
  */
-export async function storedRun(
-  path: string,
-  { computing }: Pick<Progress, "computing"> = {},
-  edited = (history: RunHistory) => history,
-): Promise<StoredRun> {
+export async function storedRun(path: string, { computing }: Pick<Progress, "computing"> = {}): Promise<StoredRun> {
   try {
     const stored = await readAnyHistory(path, (share) => computing?.("reading the history", share));
     if ("rounds" in stored) return { report: clientReportOf(judgeClient(stored)), judgement: null };
-    const judgement = provedRun(edited(stored), (share) => computing?.("judging", share));
+    const judgement = provedRun(stored, (share) => computing?.("judging", share));
     return { report: withFit(reportOf(judgement), judgement), judgement };
   } catch (error) {
     if (error instanceof Failure) throw error;

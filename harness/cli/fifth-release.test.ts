@@ -1,10 +1,9 @@
 /** Target files, histories, and reports from commit 87ffe7fe must still work. They cover groups, Redis, and calls. */
-import { readFile } from "node:fs/promises";
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import { readReport } from "../api/reports/report-file.ts";
 import { storedRun } from "../api/stored-run.ts";
-import { FIXTURES, unpacked, verdictsIn } from "../dev/testing/released-files.ts";
+import { expectedReport, FIXTURES, unpacked, verdictsIn } from "../dev/testing/released-files.ts";
 import { differencesBetween } from "../dev/verdicts/differences.ts";
 import { readTarget } from "../target-file/target-file.ts";
 
@@ -13,7 +12,7 @@ const RUNS = ["once", "broken-once", "race", "broken-race", "webhooks", "broken-
 
 test.each(RUNS)("the report in %s is read whole", async (folder) => {
   const path = await unpacked(join(KEPT, folder), "report.json");
-  expect(await readReport(path)).toMatchObject(JSON.parse(await readFile(path, "utf8")));
+  expect(await readReport(path)).toMatchObject(await expectedReport(path));
 });
 
 test.each(RUNS)("the history in %s gets the verdicts of 87ffe7fe", async (folder) => {

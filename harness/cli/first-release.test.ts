@@ -9,7 +9,8 @@ import { recordedViolation } from "../api/failures/recorded-violation.ts";
 import { runProcess } from "../dev/testing/command.ts";
 import { FIXTURES, verdictsIn } from "../dev/testing/released-files.ts";
 import { benchSchema } from "../load/bench/report/bench-report.ts";
-import { type Report, reportSchema } from "../report/report.ts";
+import type { Report } from "../report/report.ts";
+import { format1Report } from "../report/upgrade/report.ts";
 import { readTarget } from "../target-file/target-file.ts";
 
 const KEPT = join(FIXTURES, "format-1");
@@ -35,7 +36,7 @@ test.each([
   const script = `cat history | '${process.execPath}' '${main}' check /dev/stdin --json`;
   const { stdout, stderr } = await runProcess("/bin/sh", ["-c", script], { directory });
   expect(stdout, stderr).not.toBe("");
-  const before = reportSchema.parse(jsonIn(folder, "report.json"));
+  const before = format1Report.parse(jsonIn(folder, "report.json"));
   const ids = new Set(before.invariants.map(({ id }) => id));
   expect(verdictsIn(JSON.parse(stdout) as Report, ids)).toEqual(verdictsIn(before, ids));
 });
@@ -44,13 +45,14 @@ test("the bench report of the first release is read", () => {
   expect(benchSchema.safeParse(jsonIn("bench", "bench.json")).error).toBeUndefined();
 });
 
-test("for a report of the first release, a changed target file is a note and no refusal", async () => {
+test("for a report of the first release, a target file with another hash needs a new run", async () => {
   const report = jsonIn("fail", "report.json") as Report;
   const source = { kind: "file", path: join(KEPT, "targets", "reference.yaml") };
   const path = join(directory, "changed.json");
   await writeFile(path, JSON.stringify({ ...report, recipe: { ...report.recipe, source } }));
-  const { notes } = await recordedViolation(path, "at-most-one-effect.1", {});
-  expect(notes.join("\n")).toContain("reference.yaml has changed since the run, or this version reads it differently");
+  await expect(recordedViolation(path, "at-most-one-effect.1", {})).rejects.toThrow(
+    "reference.yaml has changed since the run, or idemproof 0.1.0 read it differently. This failure needs a new run",
+  );
 });
 
 describe("a target file of the first release means what it meant:", () => {

@@ -8,7 +8,7 @@ import { readReport } from "../api/reports/report-file.ts";
 import { lastRunIn } from "../api/resume/last-run.ts";
 import { storedRun } from "../api/stored-run.ts";
 import { PROJECT } from "../dev/testing/command.ts";
-import { FIXTURES, unpacked } from "../dev/testing/released-files.ts";
+import { expectedReport, FIXTURES, unpacked } from "../dev/testing/released-files.ts";
 import { differencesBetween } from "../dev/verdicts/differences.ts";
 import { comparedWith } from "../report/known.ts";
 import { runSummaryOf } from "../report/reporters/run-summary.ts";
@@ -31,7 +31,7 @@ describe.each([
 
   test.each(RUNS)("the report in %s is read whole", async (folder) => {
     const path = await unpacked(join(KEPT, folder), "report.json");
-    expect(await readReport(path)).toMatchObject(await jsonAt(path));
+    expect(await readReport(path)).toMatchObject(await expectedReport(path));
   });
 
   test.each(TARGETS)("the target file in %s is read with its snapshot", async (folder) => {
@@ -64,7 +64,7 @@ describe.each([
       const released = promisesOf(await jsonAt(await unpacked(join(KEPT, "schemas"), name)));
       const today = new Set(promisesOf(await jsonAt(join(PROJECT, "harness", name))));
       expect(released.length).toBeGreaterThan(20);
-      expect(released.filter((one) => !today.has(one))).toEqual([]);
+      expect(released.map(inFormat2(kind)).filter((one) => !today.has(one))).toEqual([]);
     },
   );
 });
@@ -113,6 +113,14 @@ test.each([
   const routes = "routes" in last ? last.routes.earlier.routes : [];
   expect(routes.map(({ name }) => name)).toEqual(names);
 });
+
+/** Format 2 has renamed two keys of a report. The summary is still in format 1. */
+function inFormat2(kind = ""): (promise: string) => string {
+  return (promise) =>
+    promise === ".format: 1" && ["report", "load"].includes(kind)
+      ? ".format: 2"
+      : promise.replace(".formerName:", ".alias:").replace(".olderSnapshot:", ".snapshotWithoutLogs:");
+}
 
 interface Schema {
   readonly $ref?: string;

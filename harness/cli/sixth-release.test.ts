@@ -1,10 +1,9 @@
 /** Target files, snapshots, histories, and reports of journeys from commit 4f3c183b must still work. */
-import { readFile } from "node:fs/promises";
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import { readReport } from "../api/reports/report-file.ts";
 import { storedRun } from "../api/stored-run.ts";
-import { FIXTURES, unpacked } from "../dev/testing/released-files.ts";
+import { expectedReport, FIXTURES, unpacked } from "../dev/testing/released-files.ts";
 import { differencesBetween } from "../dev/verdicts/differences.ts";
 import { comparedWith, knownFileOf } from "../report/known.ts";
 import type { Report } from "../report/report.ts";
@@ -15,7 +14,7 @@ const RUNS = ["wallet", "records", "keyed-records", "counts", "defects", "defect
 
 test.each(RUNS)("the report in %s is read whole", async (folder) => {
   const path = await unpacked(join(KEPT, folder), "report.json");
-  expect(await readReport(path)).toMatchObject(JSON.parse(await readFile(path, "utf8")));
+  expect(await readReport(path)).toMatchObject(await expectedReport(path));
 });
 
 test.each(RUNS)("the target file in %s is read with its snapshot", async (folder) => {

@@ -7,9 +7,9 @@ import { afterAll, beforeAll, expect, test } from "vitest";
 import { readReport } from "../api/reports/report-file.ts";
 import { storedRun } from "../api/stored-run.ts";
 import { idemproof } from "../dev/testing/command.ts";
-import { FIXTURES, verdictsIn } from "../dev/testing/released-files.ts";
+import { expectedReport, FIXTURES, verdictsIn } from "../dev/testing/released-files.ts";
 import { differencesBetween } from "../dev/verdicts/differences.ts";
-import { loadSchema } from "../load/report/load-report.ts";
+import { format1Load } from "../load/report/upgrade.ts";
 import type { Report } from "../report/report.ts";
 import { readTarget } from "../target-file/target-file.ts";
 
@@ -50,7 +50,8 @@ function expectSameVerdicts(before: Report, after: Report, changed: readonly str
 }
 
 test.each([...RUNS, LOAD_WINDOW, "shards/1", "merged"])("the report in %s is read whole", async (folder) => {
-  expect(await readReport(join(directory, folder, "report.json"))).toMatchObject(await jsonIn(folder, "report.json"));
+  const path = join(directory, folder, "report.json");
+  expect(await readReport(path)).toMatchObject(await expectedReport(path));
 });
 
 test.each([...RUNS, LOAD_WINDOW])("the history in %s gets the verdicts of 2ce031bd", async (folder) => {
@@ -67,7 +68,7 @@ test.each([...RUNS, LOAD_WINDOW])("the history in %s gets the verdicts of 2ce031
 
 test.each(["load", "load-shards/1", "load-merged"])("the load.json in %s is read whole", async (folder) => {
   const written = await jsonIn(folder, "load.json");
-  expect(loadSchema.parse(written)).toMatchObject(written);
+  expect(format1Load.parse(written)).toMatchObject({ ...written, format: 2 });
 });
 
 test.each(["tables", "broken-tables", "running"])("the target file %s.yaml is read", async (name) => {
@@ -83,6 +84,6 @@ test("the shards of a run merge to the verdicts of 2ce031bd", async () => {
 test("the shards of a load merge to the result and the figures of 2ce031bd", async () => {
   const { stdout, stderr } = await idemproof(["merge", "load-shards", "--json"], { directory });
   expect(stdout, stderr).not.toBe("");
-  const { result, judged, total, violations } = loadSchema.parse(await jsonIn("load-merged", "load.json"));
+  const { result, judged, total, violations } = format1Load.parse(await jsonIn("load-merged", "load.json"));
   expect(JSON.parse(stdout)).toMatchObject({ result, judged, total, violations });
 });

@@ -126,6 +126,7 @@ describe("scenarios", () => {
       state: "skipped",
       title: "Left out",
       reason: "no",
+      kind: "left-out",
     } as const;
     const { scenarios } = historyOf(withEvents(new HistorySketch().attempt({}, 0, 20), event));
     expect(scenarios[1]?.scenario).toMatchObject({ id: "left-out", title: "Left out", skipped: "no", finished: true });

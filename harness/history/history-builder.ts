@@ -2,7 +2,7 @@
 
 import { remembered } from "../core/remembered.ts";
 import { contracts } from "../model/contracts/list.ts";
-import type { Event, RunFacts, StageName } from "../model/run/event.ts";
+import { type Event, HISTORY_FORMAT, type RunFacts, type StageName } from "../model/run/event.ts";
 import type { History, InterleavingStep, RunHistory } from "../model/run/history.ts";
 import type { Minimised } from "../model/run/minimised.ts";
 import type { Outbound } from "../model/run/outbound.ts";
@@ -11,7 +11,6 @@ import { hasDefaultContract } from "../model/run/replay-settings.ts";
 import type { RouteDeal } from "../model/run/route-deal.ts";
 import type { ScriptTry } from "../model/run/script-plan.ts";
 import type { ServiceCrash } from "../model/run/service-crash.ts";
-import { groupFromStored } from "../model/run/stored-route.ts";
 import type { TableReading } from "../model/run/writes.ts";
 import { headersJudged } from "../model/target/contract.ts";
 import type { Micros } from "../model/target/operation.ts";
@@ -112,7 +111,7 @@ export class HistoryBuilder {
         for (const one of this.#templates.eventsOf(event)) this.add(one);
         return;
       case "related":
-        this.#draft(event.scenario).related.set(event.group.name, groupFromStored(event.group));
+        this.#draft(event.scenario).related.set(event.group.name, event.group);
         return;
       case "released":
         this.#draft(event.receipt.scenario).receipts.push(event.receipt);
@@ -228,7 +227,8 @@ export class HistoryBuilder {
   #addExperiment(event: Extract<Event, { type: "trial" | "minimised" }>): void {
     if (this.#experiments === null) {
       this.#experiments = { trials: new HistoryBuilder(), results: [] };
-      if (this.#run !== null) this.#experiments.trials.add({ type: "run", format: 1, at: 0, run: this.#run });
+      if (this.#run !== null)
+        this.#experiments.trials.add({ type: "run", format: HISTORY_FORMAT, at: 0, run: this.#run });
     }
     if (event.type === "trial") this.#experiments.trials.add(event.event);
     else this.#experiments.results.push(event.result);

@@ -1,6 +1,8 @@
 /** Rejects a file that is not the history of exactly one run, as early as possible. */
 import { Failure } from "../core/fail.ts";
+import { CLIENT_HISTORY_FORMAT } from "../model/client/client-history.ts";
 import { HISTORY_FORMAT } from "../model/run/event.ts";
+import { isFormat1 } from "./upgrade/format-1.ts";
 
 /** A history starts with its run event. A file without that event within these limits is rejected. */
 const OPENING_MAX = { lines: 100, bytes: 4 * 1024 ** 2 };
@@ -88,11 +90,12 @@ export class HistoryGuard {
     }
     if (this.#hasRun || this.#hasEnd || this.#hasCutEvent) throw this.#secondRun(number);
     this.#hasRun = true;
-    // Reject other format versions, because their fields may have different meanings.
-    if ((event.format ?? HISTORY_FORMAT) === HISTORY_FORMAT) return;
+    // Reject later formats, because their fields may have different meanings.
+    const latest = event.type === "run" ? HISTORY_FORMAT : CLIENT_HISTORY_FORMAT;
+    if (event.format === latest || isFormat1(event)) return;
     throw new Failure(
       "usage",
-      `${this.#path}: found a history of format ${JSON.stringify(event.format)}, expected format ${HISTORY_FORMAT}: check it with the version of idemproof that wrote it`,
+      `${this.#path}: found a history of format ${JSON.stringify(event.format)}, expected at most format ${latest}: check it with the version of idemproof that wrote it`,
     );
   }
 

@@ -171,11 +171,11 @@ test("a missing file and a directory are refused", async () => {
   await expect(readHistory(directory)).rejects.toMatchObject({ code: "usage" });
 });
 
-test("a history of another format is refused", async () => {
+test("a history of a later format is refused", async () => {
   const whole = (await written(correct)).toString();
-  await expect(judgeFile(whole.replace('"format":1', '"format":2'))).rejects.toMatchObject({
+  await expect(judgeFile(whole.replace('"format":2', '"format":3'))).rejects.toMatchObject({
     code: "usage",
-    message: expect.stringContaining("found a history of format 2, expected format 1"),
+    message: expect.stringContaining("found a history of format 3, expected at most format 2"),
   });
 });
 

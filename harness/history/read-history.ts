@@ -4,11 +4,11 @@ import { Failure, messageOf } from "../core/fail.ts";
 import type { ClientEvent, ClientHistory } from "../model/client/client-history.ts";
 import type { Event } from "../model/run/event.ts";
 import type { RunHistory } from "../model/run/history.ts";
-import { FirstReleaseEvents } from "./first-release.ts";
 import { HistoryBuilder } from "./history-builder.ts";
 import { HistoryGuard } from "./history-guard.ts";
 import { type Line, linesOf, textOf } from "./lines.ts";
 import { readClientHistory } from "./read-client-history.ts";
+import { Format1Upgrade, isFormat1 } from "./upgrade/format-1.ts";
 
 /** This size holds several million attempts. A normal run has thousands, and the longest benchmark about a million. */
 const HISTORY_BYTES_MAX = 4 * 1024 ** 3;
@@ -28,14 +28,14 @@ export async function readHistory(path: string, onShare?: OnShare): Promise<RunH
 }
 
 /**
- * Reads a history file. Skips damaged lines, and reports them in the result. Throws a `usage` failure if the file is
- * not the history of exactly one run.
+ * Reads a history file, and upgrades it to today's format. Skips damaged lines, and reports them in the result. Throws a
+ * `usage` failure if the file is not the history of exactly one run.
  */
 export async function readAnyHistory(path: string, onShare?: OnShare): Promise<RunHistory | ClientHistory> {
   const size = await readableSize(path);
   const guard = new HistoryGuard(path);
   const builder = new HistoryBuilder();
-  const firstRelease = new FirstReleaseEvents();
+  let upgrade: Format1Upgrade | undefined;
   const damage: string[] = [];
   let lines = 0;
   let bytes = 0;
@@ -55,10 +55,11 @@ export async function readAnyHistory(path: string, onShare?: OnShare): Promise<R
     if ("type" in event && event.type === "run" && event.run instanceof Object) {
       damagedLines = 0;
       damage.length = 0;
+      if (isFormat1(event)) upgrade = new Format1Upgrade();
     }
     try {
       if (event instanceof Error) throw event;
-      builder.add(firstRelease.converted(event as Event));
+      builder.add(upgrade?.event(event as Event) ?? (event as Event));
     } catch (error) {
       if (error instanceof Failure) throw error;
       damagedLines += 1;
@@ -70,7 +71,8 @@ export async function readAnyHistory(path: string, onShare?: OnShare): Promise<R
   if (damagedLines > damage.length) damage.push(`damaged lines that are not listed: ${damagedLines - damage.length}`);
   // If only the last line is damaged, the file was cut there, and nothing before the end is missing.
   const isOnlyCut = damagedLines === 1 && lastDamaged === lines;
-  return builder.build(damage, damagedLines > 0 && !isOnlyCut);
+  const history = builder.build(damage, damagedLines > 0 && !isOnlyCut);
+  return upgrade?.history(history) ?? history;
 }
 
 /** Parses the remaining lines as events of a client test. Yields undefined for a damaged line. */

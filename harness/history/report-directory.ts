@@ -94,14 +94,11 @@ export async function emptyOf(directory: string, names: readonly string[]): Prom
   }
 }
 
-/**
- * Whether the `logs` folder is safe to remove. The first release wrote no marker file, so a history and its report beside
- * the folder also count.
- */
+/** Whether the `logs` folder is safe to remove: it has our marker file, or lies beside our history and its report. */
 async function areLogsOurs(directory: string): Promise<boolean> {
   const found = await readdir(join(directory, "logs")).catch((): string[] => []);
-  const isOfFirstRelease = [RUN_MARKS.history, "report.json"].every((name) => isOurs(directory, name));
-  return found.length === 0 || found.includes(LOGS_MARK) || isOfFirstRelease;
+  const isBesideRun = [RUN_MARKS.history, "report.json"].every((name) => isOurs(directory, name));
+  return found.length === 0 || found.includes(LOGS_MARK) || isBesideRun;
 }
 
 /** A line of the claim file: `pid startTime since id`. */

@@ -3,10 +3,8 @@
 import type { BlockedKey } from "../model/run/blocked-key.ts";
 import type { Event, GroundTruthReading, RaceReceipt, RunFacts, StageName } from "../model/run/event.ts";
 import type { Explored, History, InterleavingStep, RunInterleaving, ScenarioFacts } from "../model/run/history.ts";
-import { olderSkipKind } from "../model/run/older-files.ts";
 import type { RecoveryCheck } from "../model/run/recovery.ts";
 import type { RelatedGroup } from "../model/run/related.ts";
-import type { Remedy } from "../model/run/repeat.ts";
 import { LOAD_SCENARIO } from "../model/run/scenario.ts";
 import type { Job } from "../model/target/job.ts";
 import type { Micros } from "../model/target/operation.ts";
@@ -68,13 +66,7 @@ export class ScenarioDraft {
         return;
       }
       case "skipped": {
-        const {
-          title,
-          reason: skipped,
-          kind: skipKind = olderSkipKind(skipped),
-          isLacking = false,
-          isCutShort,
-        } = event;
+        const { title, reason: skipped, kind: skipKind, isLacking = false, isCutShort } = event;
         this.#facts = {
           ...this.#facts,
           title,
@@ -95,9 +87,9 @@ export class ScenarioDraft {
     }
   }
 
-  #repeat({ at, reason, remedy = "run-again" }: { at: Micros; reason?: string; remedy?: Remedy }): void {
+  #repeat({ at, reason, remedy }: Extract<Event, { state: "repeated" }>): void {
     const { repeats = [], finishedAt } = this.#facts;
-    const repeat = { after: finishedAt ?? at, at, remedy, reason: reason ?? "a fault or a burst had missed" };
+    const repeat = { after: finishedAt ?? at, at, remedy, reason };
     this.#facts = { ...this.#facts, finished: false, finishedAt: null, repeats: [...repeats, repeat] };
     if (remedy !== "run-again") return;
     this.#facts = { ...this.#facts, unraced: 0 };

@@ -7,12 +7,13 @@ import type { MeasuredLoad } from "./conclusion.ts";
 import { Tally } from "./figures/tally.ts";
 import { machineFacts } from "./machine-facts.ts";
 import type { LoadOptions } from "./ready-target.ts";
+import { LOAD_FORMAT } from "./report/load-report.ts";
 
 export function unmeasuredLoad(target: Target, names: readonly string[], options: LoadOptions): MeasuredLoad {
   const { shape, pace, timeoutMs, mix, lateMicrosMax, seed } = options.plan;
   const connections = shape.mode === "connections" ? shape.connections : null;
   return {
-    format: 1,
+    format: LOAD_FORMAT,
     notes: [],
     target: target.file.name,
     operation: names.join(", "),

@@ -156,7 +156,7 @@ function ifProved(harm: "twice" | "lost", finding: Finding, { proof }: Seen): Fi
 /** Decides how far the run rules out duplicate or lost effects. That needs a watched table, query, or dependency. */
 function ofEffects(harm: "twice" | "lost", report: Report, { blindSpot, unknownJob }: Seen): Finding {
   const keys = report.reconciliation.counts[harm === "twice" ? "duplicated" : "lost"];
-  // Earlier releases counted some keys as harmed without a violation.
+  // A count of harmed keys never goes with a tick, even if no violation explains it.
   if (keys > 0)
     return { state: "inconclusive", reason: "some keys are counted as duplicated or lost, but no check failed" };
   if (harm === "lost" && unknownJob !== undefined) return { state: "inconclusive", reason: unknownJob };

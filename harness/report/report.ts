@@ -55,7 +55,7 @@ const counts = z.strictObject({
   refused: z.int(),
   "resolved-unknown": z.int(),
   "unresolved-unknown": z.int(),
-  /** This count and the next are absent when 0. Older reports count a permanently failed key as `lost`. */
+  /** This count and the next are absent when 0. */
   "failed-for-good": z.int().optional(),
   undecided: z.int().optional(),
 } satisfies Record<KeyClass, z.ZodType>);
@@ -85,14 +85,16 @@ const reconciliation = z.strictObject({
   ),
 });
 
-/** Reports of earlier releases must still be read. So a field that is added here must be optional. */
+/** A change that a stored report does not fit needs a new number, and a step in `upgrade/`. */
+export const REPORT_FORMAT = 2;
+
 export const reportSchema = z.strictObject({
-  format: z.literal(1),
+  format: z.literal(REPORT_FORMAT),
   verdict: result,
   reasons: z.array(z.string()),
-  /** The result for each harm, and for the contract's promises. Absent in older reports and in client tests. */
+  /** The result for each harm, and for the contract's promises. Absent in client tests. */
   summary: summarySchema.optional(),
-  /** One entry per route. Absent in older reports, load tests, and client tests. */
+  /** One entry per route. Absent in load tests and client tests, and if no route was recorded. */
   routes: z.array(reportedRoute).optional(),
   /** The number of `routes` that had trials. Set only if the run recorded a test suite. */
   testedRoutes: z.int().optional(),
@@ -100,7 +102,7 @@ export const reportSchema = z.strictObject({
   routeList: routeListSchema.optional(),
   /** The states of each object on which a journey acts. Absent if the run searched for none. */
   objects: z.array(reportedObject).optional(),
-  /** How the run ended. `cut` means that the history is truncated. Absent in older reports, and for clients. */
+  /** How the run ended. `cut` means that the history is truncated. Absent for clients. */
   ending: z.enum(["done", "interrupted", "target-lost", "failed", "cut"]).optional(),
   target: z.string(),
   contract: z.string(),
@@ -114,12 +116,12 @@ export const reportSchema = z.strictObject({
     records: z.boolean(),
     /** The run read the records of Idemproof's mock processor. */
     downstream: z.boolean(),
-    /** True if the run had a `totals` query. Absent in older reports. */
+    /** True if the run had a `totals` query. */
     totals: z.boolean().optional(),
   }),
-  /** The tables and dependencies that the run watched for effects. Absent in older reports and in client tests. */
+  /** The tables and dependencies that the run watched for effects. Absent in client tests, and if they were not recorded. */
   watched: watchedSchema.optional(),
-  /** The results of the self-check. Absent if the run failed, in older reports, and for clients. */
+  /** The results of the self-check. Absent if the run failed, and for clients. */
   proof: proofSchema.optional(),
   /** Warnings and open questions. They do not change the verdict until the target file answers them. */
   weakEvidence: z.array(warningSchema).optional(),
@@ -132,7 +134,7 @@ export const reportSchema = z.strictObject({
     .optional()
     .describe("How many server errors and timeouts each explanation excused. Left out if there were none"),
   command: z.string(),
-  /** The settings that `replay` needs to repeat the run. Null if the history lacks them. */
+  /** The settings that `again` needs to repeat the run. Null if the history lacks them. */
   recipe: replaySettingsSchema.nullable(),
   race: race.nullable(),
   reconciliation,
@@ -143,7 +145,7 @@ export const reportSchema = z.strictObject({
       requirement: z.string(),
       verdict: result,
       reasons: z.array(z.string()),
-      /** The category of `reasons[0]`, if the scenario or its main check was skipped. Absent in older reports. */
+      /** The category of `reasons[0]`, if the scenario or its main check was skipped. */
       skipKind: z.enum(SKIP_KINDS).optional(),
       attempts: z.int(),
       failed: z.array(z.string()),
@@ -177,7 +179,7 @@ export const reportSchema = z.strictObject({
       }),
     )
     .optional(),
-  /** The violations grouped by cause, sorted by harm and then by trigger. Absent in older reports. */
+  /** The violations grouped by cause, sorted by harm and then by trigger. May be absent if there are none. */
   causes: z
     .array(
       z.strictObject({
@@ -188,7 +190,7 @@ export const reportSchema = z.strictObject({
         violation: z.string(),
         /** The ids of the other violations with this cause. */
         consequences: z.array(z.string()),
-        /** Every scenario that shows this cause. Absent in older reports. */
+        /** Every scenario that shows this cause. Absent if that was not recorded. */
         scenarios: z.array(z.string()).optional(),
         /** The operations of the target file that show this cause. Absent if there is only one. */
         operations: z.array(z.string()).optional(),
@@ -306,7 +308,7 @@ export const reportSchema = z.strictObject({
       verdict: result,
       checked: z.int(),
       reasons: z.array(z.string()),
-      /** The category of `reasons[0]`, if the invariant was skipped. Absent in older reports. */
+      /** The category of `reasons[0]`, if the invariant was skipped. */
       skipKind: z.enum(SKIP_KINDS).optional(),
       violationCount: z.int(),
       violations: z.array(violationSchema),

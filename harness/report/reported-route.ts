@@ -64,7 +64,7 @@ export const reportedRoute = z.strictObject({
   cells: z
     .array(reportedCell)
     .optional()
-    .describe("Its row of the scorecard. Left out by older reports, and for a route to which nothing was sent"),
+    .describe("Its row of the scorecard. Left out for a route to which nothing was sent, and if not recorded"),
   isUnreached: z.literal(true).optional().describe("The code has it, and no journey reaches it"),
   operations: z.array(z.string()).describe("Its operations in the target file, or its requests in the journeys"),
   notes: z.array(z.string()).optional().describe("Differences that fail nothing"),
@@ -107,7 +107,7 @@ export const reportedRoute = z.strictObject({
     })
     .optional()
     .describe("Which requests the service takes for the same operation"),
-  olderSnapshot: z.string().optional().describe("Its snapshot, if that has no `logs` line"),
+  snapshotWithoutLogs: z.string().optional().describe("Its snapshot, if that has no `logs` line"),
   trials: z
     .array(reportedTrial)
     .optional()
@@ -149,7 +149,7 @@ export const failedRoute = z.strictObject({
   alias: z.string().optional().describe("A second name by which known failures may list the route"),
   partners: z.array(z.string()).describe("The other routes of its trial"),
   disturbance: z.enum(["repeat", "race", "order", "fault", "other-request"]).describe("The kind of its trial"),
-  identity: reportedTrial.optional().describe("What known failures are compared by. Left out for older histories"),
+  identity: reportedTrial.optional().describe("What known failures are compared by. Left out if not recorded"),
   places: z.array(z.string()).describe("The tables and calls that end wrong, the worst first, or `response`"),
   column: z.string().optional().describe("The column that is wrong in the first place"),
   damage: z.enum(DAMAGES).optional().describe("The worst that it does. Failures are shown in the order of this list"),

@@ -3,7 +3,7 @@
 import { grouped } from "../core/grouped.ts";
 import type { RunHistory } from "../model/run/history.ts";
 import type { RouteGap } from "../model/run/route-facts.ts";
-import { type RouteGroup, routeGroupsIn } from "../model/run/route-group.ts";
+import { routeGroupsIn } from "../model/run/route-group.ts";
 import type { RouteList } from "../model/run/route-list.ts";
 import { joinedCells } from "../model/run/scorecard.ts";
 import { isSafeRepeat, plainRoute } from "../model/target/journeys.ts";
@@ -29,7 +29,7 @@ const WORST_FIRST = ["fail", "inconclusive", "without-tick", "pass", "skip"];
 /** Adds the routes that no engine has tested to the engines' `rows`. */
 export function routesIn(
   rows: readonly ReportedRoute[],
-  { run, scenarios, routeList }: RunHistory,
+  { run, scenarios, routeList, unreached: names = [] }: RunHistory,
 ): Pick<Report, "routes" | "testedRoutes"> {
   const groups = routeGroupsIn(scenarios);
   const reason = "not tested: it is in `untested` of the target file";
@@ -37,7 +37,8 @@ export function routesIn(
     (route): ReportedRoute => ({ route, result: "skip", reason, operations: [] }),
   );
   const gaps = groups.flatMap(({ facts }) => [...(facts.suiteGaps ?? []), ...(facts.untestedJobs ?? [])]).map(gapRowOf);
-  const unreached = unreachedRows(routeList?.unreached ?? olderUnreachedIn(groups), run?.untested ?? []);
+  const named = names.map((route) => ({ route, isNew: false }));
+  const unreached = unreachedRows(routeList?.unreached ?? named, run?.untested ?? []);
   const routes = joinedRoutes([...rows, ...untested, ...gaps, ...unreached]);
   const hasSuite = groups.some(({ facts }) => facts.suiteGaps);
   return routes.length === 0 ? {} : { routes, ...(hasSuite && { testedRoutes: testedAmong(routes) }) };
@@ -57,12 +58,6 @@ function unreachedRows(unreached: RouteList["unreached"], listed: readonly strin
       isUnreached: true,
       operations: [],
     }));
-}
-
-/** Reads the unreached routes from an older history, which stored them with the first route of each journey. */
-function olderUnreachedIn(groups: readonly RouteGroup[]): RouteList["unreached"] {
-  const [first = [], ...others] = groups.flatMap(({ facts: { unreached } }) => (unreached ? [unreached] : []));
-  return first.filter((route) => others.every((one) => one.includes(route))).map((route) => ({ route, isNew: false }));
 }
 
 /**

@@ -12,13 +12,13 @@ import type { WatchedTables } from "../model/run/footprint.ts";
 import { invariants } from "../operations/judge/invariants/list.ts";
 import { judge } from "../operations/judge/judge.ts";
 import { summaryOf } from "./make-summary.ts";
-import { upToDate } from "./older-report.ts";
 import type { Report } from "./report.ts";
 import { htmlReport } from "./reporters/html/report-page.tsx";
 import { junitReport } from "./reporters/junit.ts";
 import { markdownReport } from "./reporters/markdown/markdown.ts";
 import { terminalReport } from "./reporters/terminal/terminal.ts";
 import { briefReport } from "./reporters/terminal/terminal-brief.ts";
+import { format1Report } from "./upgrade/report.ts";
 
 const REPLAY = answer(201, { id: 1 }, { "idempotency-replayed": "true" });
 
@@ -91,7 +91,10 @@ test("the retry guide does not certify a service that charged twice, also from t
       ),
     );
   };
-  for (const read of [(report: Report) => report, ({ summary: _, ...older }: Report) => upToDate(older)]) {
+  for (const read of [
+    (report: Report) => report,
+    ({ summary: _, ...older }: Report) => format1Report.parse({ ...older, format: 1 }),
+  ]) {
     expect(guideOf(read(charged(1)))).toContain("A retry never executes the operation again. ✓");
     expect(guideOf(read(charged(2)))).toContain("A retry never executes the operation again. ✗");
   }

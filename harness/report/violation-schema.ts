@@ -1,4 +1,4 @@
-/** The format of one violation in a report. A field that is added here must be optional. */
+/** The format of one violation in a report. */
 
 import { z } from "zod";
 import { INTERLEAVING_STARTS } from "../model/run/interleaving.ts";
@@ -33,10 +33,10 @@ const order = z.strictObject({
   of: z.int().optional(),
   /** How often the scheduler preempted a request that could have continued. */
   switches: z.int(),
-  /** The scheduler's choices that produce this interleaving. `replay` repeats them. */
+  /** The scheduler's choices that produce this interleaving. `again` repeats them. */
   sides: z.array(z.union([z.literal(0), z.literal(1)])),
   /**
-   * The full schedule, including statements that were sent in parallel. `replay` uses it instead of `sides` if present.
+   * The full schedule, including statements that were sent in parallel. `again` uses it instead of `sides` if present.
    */
   moves: z.array(z.string()).optional(),
   steps: z.array(
@@ -59,12 +59,12 @@ const order = z.strictObject({
 
 export const violationSchema = z.strictObject({
   /**
-   * Unique in the report, and accepted by `idemproof replay`. For example, `at-most-one-effect.2` is that invariant's
+   * Unique in the report, and accepted by `idemproof again`. For example, `at-most-one-effect.2` is that invariant's
    * second violation.
    */
   id: z.string(),
   invariant: z.string(),
-  /** What was found. Absent in reports from older releases. */
+  /** What was found. Absent for a client, and if it was not recorded. */
   kind: z.enum(VIOLATION_KINDS).optional(),
   /** For a wrong count: the actual (`found`) and expected (`due`) number of `noun`. */
   count: z.strictObject({ noun: z.string(), found: z.int(), due: z.int() }).optional(),
@@ -94,7 +94,7 @@ export const violationSchema = z.strictObject({
   durationMs: z.number().optional(),
   message: z.string(),
   scenario: z.string(),
-  /** The name of the operation in the target file. Absent in reports from older releases. */
+  /** The name of the operation in the target file. Absent for a client, and if it was not recorded. */
   operation: z.string().optional(),
   isOfJourney: z
     .literal(true)

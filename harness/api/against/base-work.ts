@@ -104,7 +104,7 @@ function besideFailures(group: RouteGroup): readonly SituationId[] {
   const doubted = [...grouped(doubts, ({ site }) => site).values()].flatMap((same) =>
     same.some(({ trial }) => trial.end.isSecondPlay) ? [] : same[0].trial,
   );
-  return [...unconfirmed, ...doubted].map((trial) => situationOfTrial(group, trial));
+  return [...unconfirmed, ...doubted].map((trial) => situationOfTrial(trial));
 }
 
 /** The recorded requests of one route, or of all. */

@@ -39,7 +39,7 @@ test("a baseline that the new reports replace is kept under another name", async
 test.each([
   ["", /not JSON/],
   ['{"format":1,"verdict":"pass"}', /not the report of a load/],
-  ['{"format":2,"load":{},"timeline":[]}', /a later version wrote \(format/],
+  ['{"format":3,"load":{},"timeline":[]}', /a later version wrote \(format/],
 ])("the file %j is refused", async (text, message) => {
   await expect(readBaseline(await saved("wrong.json", text), folder)).rejects.toThrow(message);
 });

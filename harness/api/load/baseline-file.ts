@@ -4,7 +4,8 @@ import { join } from "node:path";
 import { Failure, messageOf } from "../../core/fail.ts";
 import { comparedLoad } from "../../load/baseline/compared-load.ts";
 import type { Baseline } from "../../load/report/load-baseline.ts";
-import { loadSchema } from "../../load/report/load-report.ts";
+import type { LoadReport } from "../../load/report/load-report.ts";
+import { parsedLoad } from "../../load/report/read-load.ts";
 import { decoded, REPORT_BYTES_MAX } from "../reports/report-file.ts";
 import { writeReportFiles } from "../reports/report-files.ts";
 import { shownPath } from "../reports/shown-path.ts";
@@ -38,14 +39,14 @@ async function fileAt(given: string): Promise<{ readonly path: string; readonly 
   throw mistake(given, "found a device or a very large file");
 }
 
-function reportIn(given: string, text: string): ReturnType<typeof loadSchema.parse> {
+function reportIn(given: string, text: string): LoadReport {
   let value: unknown;
   try {
     value = JSON.parse(text);
   } catch {
     throw mistake(given, "found a file that is not JSON");
   }
-  const { data, error } = loadSchema.safeParse(value);
+  const { data, error } = parsedLoad(value);
   if (data !== undefined) return data;
   if (typeof value !== "object" || value === null || !("timeline" in value && "load" in value))
     throw mistake(given, "found JSON that is not the report of a load");

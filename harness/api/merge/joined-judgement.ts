@@ -78,6 +78,7 @@ function joinedHistory(histories: readonly RunHistory[], verdicts: readonly Scen
     }),
     // Take any shard's route list. They are equal, because each shard records all journeys.
     routeList: histories.find(({ routeList }) => routeList)?.routeList,
+    unreached: histories.find(({ unreached }) => unreached)?.unreached,
     ...joinedExperiments(histories),
     scripts: histories.flatMap(({ scripts = [] }) => scripts),
     code: histories.flatMap(({ code = [] }) => code),

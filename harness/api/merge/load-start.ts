@@ -5,7 +5,8 @@
 import { readdir, readFile } from "node:fs/promises";
 import { join, relative } from "node:path";
 import { verdictOfWindow } from "../../load/judging/window-verdict.ts";
-import { type LoadReport, type LoadViolation, loadSchema } from "../../load/report/load-report.ts";
+import type { LoadReport, LoadViolation } from "../../load/report/load-report.ts";
+import { parsedLoad } from "../../load/report/read-load.ts";
 import { historyOfWindow, WINDOWS_FOLDER } from "../../load/traffic/windows.ts";
 import { type FoundShard, notAShard } from "./find-shards.ts";
 
@@ -33,7 +34,7 @@ export async function loadStart(found: FoundShard, output: string): Promise<Load
 
 async function reportIn(directory: string): Promise<LoadReport | null> {
   try {
-    return loadSchema.parse(JSON.parse(await readFile(join(directory, "load.json"), "utf8")));
+    return parsedLoad(JSON.parse(await readFile(join(directory, "load.json"), "utf8"))).data ?? null;
   } catch {
     // Ignores the error, because the merged report will say that this shard has no report.
     return null;

@@ -9,7 +9,7 @@ import { Tally } from "../../load/figures/tally.ts";
 import { combinedViolations } from "../../load/judging/findings.ts";
 import { machineFacts } from "../../load/machine-facts.ts";
 import { mergedLoad } from "../../load/merged-load.ts";
-import type { LoadReport } from "../../load/report/load-report.ts";
+import { LOAD_FORMAT, type LoadReport } from "../../load/report/load-report.ts";
 import { type ShardMark, shardText } from "../../model/run/shard.ts";
 import { readBaseline } from "../load/baseline-file.ts";
 import { DEFAULTS } from "../load/load-choices.ts";
@@ -93,7 +93,7 @@ function withoutFigures({ settings, startedAt }: ShardMark): LoadReport {
   const { mix, timeoutMs, latenessMs } = DEFAULTS;
   return conclude(
     {
-      format: 1,
+      format: LOAD_FORMAT,
       target: settings["target"] ?? "unknown",
       seed: Number(settings["--seed"] ?? 0),
       version,

@@ -7,7 +7,7 @@ import { HistoryBuilder } from "../../history/history-builder.ts";
 import { Journal } from "../../history/journal.ts";
 import { weight } from "../../model/judging/check.ts";
 import type { ScenarioVerdict } from "../../model/judging/judgement.ts";
-import type { Event } from "../../model/run/event.ts";
+import { type Event, HISTORY_FORMAT } from "../../model/run/event.ts";
 import type { History, RunHistory } from "../../model/run/history.ts";
 import { type BrokenInvariant, ingredientsOf } from "../../model/run/recipe.ts";
 import type { Step } from "../../model/run/scenario.ts";
@@ -67,7 +67,7 @@ export class Trials implements AsyncDisposable {
   constructor(run: RunHistory, history: Journal) {
     this.#run = run;
     this.#history = history;
-    if (run.run !== null) this.#builder.add({ type: "run", format: 1, at: 0, run: run.run });
+    if (run.run !== null) this.#builder.add({ type: "run", format: HISTORY_FORMAT, at: 0, run: run.run });
   }
 
   /** Returns the finished trials of these steps in the given environment. */

@@ -7,9 +7,9 @@ import { Failure, messageOf } from "../../core/fail.ts";
 import { isMap, parseJson } from "../../core/json.ts";
 import { warn } from "../../core/warning.ts";
 import { type KnownFile, knownFileSchema } from "../../report/known-file.ts";
-import { upToDate } from "../../report/older-report.ts";
 import { joinedReport } from "../../report/parts/join-reports.ts";
-import { type Report, type ReportedViolation, reportSchema } from "../../report/report.ts";
+import { REPORT_FORMAT, type Report, type ReportedViolation, reportSchema } from "../../report/report.ts";
+import { format1Report } from "../../report/upgrade/report.ts";
 import { editedJson } from "../../target-file/text/json-file.ts";
 import { hiddenCharactersIn } from "./hidden-characters.ts";
 
@@ -18,7 +18,11 @@ import { hiddenCharactersIn } from "./hidden-characters.ts";
  * invariant.
  */
 export const REPORT_BYTES_MAX = 64 * 1024 * 1024;
-const FORMAT = reportSchema.shape.format.value;
+/** The schema of each format. All of them give a report of today's format. */
+const SCHEMAS = new Map<number, z.ZodType<Report>>([
+  [1, format1Report],
+  [REPORT_FORMAT, reportSchema],
+]);
 /** Matches a Markdown code fence. A file with one goes to `editedJson`, whose error gives the line number. */
 const FENCE = /^ *(```|~~~)/m;
 const WRITE_AGAIN = "delete it and write it again with `idemproof known --save`";
@@ -62,18 +66,19 @@ export function knownIn(path: string, text: string): Report | KnownFile {
 function reportIn(path: string, value: unknown): Report {
   const format = z.looseObject({ format: z.number(), verdict: z.string() }).safeParse(value);
   if (!format.success) throw notAReport(path, "found valid JSON that is not a report of idemproof");
-  if (format.data.format !== FORMAT) {
+  const schema = SCHEMAS.get(format.data.format);
+  if (schema === undefined) {
     throw new Failure(
       "usage",
-      `${path}: found a report of format ${format.data.format}, expected format ${FORMAT}. Replay it with the version of idemproof that wrote it`,
+      `${path}: found a report of format ${format.data.format}, expected at most format ${REPORT_FORMAT}. Open it with the version of idemproof that wrote it`,
     );
   }
-  const report = reportSchema.safeParse(value);
-  if (report.success) return upToDate(report.data);
+  const report = schema.safeParse(value);
+  if (report.success) return report.data;
   const [issue] = report.error.issues;
   throw new Failure(
     "usage",
-    `${path}: found a report that this version of idemproof cannot read (${issue?.path.join(".")}: ${issue?.message}). Replay it with the version that wrote it`,
+    `${path}: found a report that this version of idemproof cannot read (${issue?.path.join(".")}: ${issue?.message}). Open it with the version that wrote it`,
   );
 }
 

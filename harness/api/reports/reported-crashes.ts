@@ -1,12 +1,13 @@
 /** Groups the crashes of the service by their errors, and names their routes. */
 import { grouped } from "../../core/grouped.ts";
 import type { RunHistory } from "../../model/run/history.ts";
-import type { ServiceCrash } from "../../model/run/service-crash.ts";
 import type { Report } from "../../report/report.ts";
 import { shapeOf } from "../../service/process/log-errors.ts";
 
-export function crashesIn(history: RunHistory, { routes = [] }: Pick<Report, "routes">): Pick<Report, "crashes"> {
-  const all = history.crashes?.length ? history.crashes : ofOlderHistory(history);
+export function crashesIn(
+  { crashes: all = [] }: RunHistory,
+  { routes = [] }: Pick<Report, "routes">,
+): Pick<Report, "crashes"> {
   const routeOf = (request: string): string =>
     routes.find(({ operations }) => operations.includes(request))?.route ?? request;
   const crashes = [...grouped(all, ({ error, exit }) => (error ? shapeOf(error) : exit)).values()].map((same) => {
@@ -15,9 +16,4 @@ export function crashesIn(history: RunHistory, { routes = [] }: Pick<Report, "ro
     return { ...first, count: same.length, routes: [...names] };
   });
   return crashes.length > 0 ? { crashes } : {};
-}
-
-/** Releases up to 0.11.0 recorded only that a replica ended during a fault. */
-function ofOlderHistory({ scenarios }: RunHistory): readonly ServiceCrash[] {
-  return scenarios.flatMap(({ faults }) => faults.flatMap(({ fault }) => (fault === "replica-ended" ? {} : [])));
 }

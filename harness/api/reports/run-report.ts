@@ -25,7 +25,7 @@ import { besideOpenCells, summaryOf } from "../../report/make-summary.ts";
 import { shardNote } from "../../report/parts/shard-report.ts";
 import { raceOf } from "../../report/race.ts";
 import { withFewQuestions } from "../../report/remarks/few-questions.ts";
-import type { Report, ReportedViolation } from "../../report/report.ts";
+import { REPORT_FORMAT, type Report, type ReportedViolation } from "../../report/report.ts";
 import { reportedInterleavings } from "../../report/reported-interleaving.ts";
 import { objectsIn } from "../../report/reported-objects.ts";
 import { fewNames } from "../../report/reporters/few-names.ts";
@@ -98,7 +98,7 @@ function withoutSummary(judgement: Judgement, known: readonly KnownFile[] | unde
   const limits = reportedLimits(judgement);
   const orders = reportedInterleavings(history.scenarios);
   return {
-    format: 1,
+    format: REPORT_FORMAT,
     verdict: judgement.result,
     reasons: [...judgement.reasons],
     ending: history.ending,

@@ -7,7 +7,7 @@ import { grouped } from "../../core/grouped.ts";
 import type { ClientRequest } from "../../model/client/client-history.ts";
 import type { UsualClass } from "../../model/run/reconciliation.ts";
 import { notReconciled } from "../../operations/judge/reconciliation.ts";
-import type { Report, ReportedViolation } from "../../report/report.ts";
+import { REPORT_FORMAT, type Report, type ReportedViolation } from "../../report/report.ts";
 import { responseText } from "../judge/client-invariant.ts";
 import type { ClientFinding, ClientJudgement } from "../judge/judge-client.ts";
 import { type ClientOperation, type Conduct, effectsOf, lastOf } from "../judge/operations.ts";
@@ -28,7 +28,7 @@ export function clientReportOf({ conduct, result, reasons, notes, findings, scen
     violations: listed(finding, conduct, requests),
   }));
   return {
-    format: 1,
+    format: REPORT_FORMAT,
     verdict: result,
     reasons: [...reasons],
     target: run.name,

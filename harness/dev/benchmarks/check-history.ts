@@ -6,7 +6,7 @@
 import { closeSync, openSync, writeSync } from "node:fs";
 import { type Random, randomOf } from "../../core/random.ts";
 import { strict } from "../../model/contracts/strict.ts";
-import type { Effect, Event, KeyRecord, RunFacts } from "../../model/run/event.ts";
+import { type Effect, type Event, HISTORY_FORMAT, type KeyRecord, type RunFacts } from "../../model/run/event.ts";
 import type { Outcome, Payload } from "../../model/target/operation.ts";
 import { attemptOf, type Operation, operationOf, RUN_ID, responsesOf, sentAt } from "./check-requests.ts";
 
@@ -37,7 +37,7 @@ export function writeCheckHistory(path: string, size: HistorySize, seed: number)
   const groundTruth: LastGroundTruth = { effects: [], records: [] };
   const lines = new LineFile(path);
   let [at, attempts] = [0, 0];
-  lines.write({ type: "run", format: 1, at, run: facts(seed) });
+  lines.write({ type: "run", format: HISTORY_FORMAT, at, run: facts(seed) });
   for (let key = 0; key < size.keys; ) {
     const scenario = `scenario-${Math.floor(key / size.keysPerScenario) + 1}`;
     const until = Math.min(size.keys, key + size.keysPerScenario);

@@ -1,4 +1,5 @@
 /** Wraps a benchmark server so that every request to it is recorded in a history, as `idemproof bench` does. */
+
 import { createReadStream } from "node:fs";
 import { createInterface } from "node:readline";
 import { Journal } from "../../history/journal.ts";
@@ -6,6 +7,7 @@ import type { LoadTarget } from "../../load/bench/load-target.ts";
 import { measuredOperationOf } from "../../load/bench/measured-operation.ts";
 import { newMeasurement } from "../../load/bench/measurements.ts";
 import { Traffic } from "../../load/bench/traffic.ts";
+import { HISTORY_FORMAT } from "../../model/run/event.ts";
 import { newRunId } from "../../model/run/run-id.ts";
 import { BENCH_SCENARIO } from "../../model/run/scenario.ts";
 import { secretsOf } from "../../model/target/secrets.ts";
@@ -55,7 +57,7 @@ export class RecordedTarget implements AsyncDisposable {
     const traffic = new Traffic(operation, stage, { keyed: [0], baseline: [] }, SEED);
     const loadTarget = { stage, traffic, measurements: new Map([["first-use", newMeasurement()] as const]) };
     const run = runFactsOf(stage, { seed: SEED, version: "0.0.0", command: "npm run bench:load" });
-    stage.journal.record({ type: "run", format: 1, at: stage.now(), run });
+    stage.journal.record({ type: "run", format: HISTORY_FORMAT, at: stage.now(), run });
     stage.journal.record({
       type: "scenario",
       at: stage.now(),

@@ -3,7 +3,15 @@
 import { historyOf } from "../../history/history-builder.ts";
 import { strict } from "../../model/contracts/strict.ts";
 import type { Account, Call, CallResult, Charge } from "../../model/run/account.ts";
-import type { Effect, Event, GroundTruthReading, KeyRecord, RaceReceipt, RunFacts } from "../../model/run/event.ts";
+import {
+  type Effect,
+  type Event,
+  type GroundTruthReading,
+  HISTORY_FORMAT,
+  type KeyRecord,
+  type RaceReceipt,
+  type RunFacts,
+} from "../../model/run/event.ts";
 import type { History } from "../../model/run/history.ts";
 import type { Contract } from "../../model/target/contract.ts";
 import { type Attempt, fingerprintOf, type Headers, type Outcome, type Payload } from "../../model/target/operation.ts";
@@ -58,6 +66,7 @@ export interface AttemptSketch {
   readonly malformed?: Attempt["malformed"] | undefined;
   readonly forged?: boolean;
   readonly persistent?: boolean;
+  readonly credential?: number;
   readonly body?: string;
 }
 
@@ -134,6 +143,7 @@ export class HistorySketch {
       malformed: sketch.malformed ?? null,
       forged: sketch.forged ?? false,
       persistent: sketch.persistent ?? false,
+      ...(sketch.credential !== undefined && { credential: sketch.credential }),
       request: { method: "POST", path: "/orders", headers: {}, body: sketch.body ?? JSON.stringify({ reference }) },
     };
     this.#events.push({ type: "invoked", at: from * 1000, attempt });
@@ -266,7 +276,7 @@ export class HistorySketch {
     };
     const exercises = this.#exercises;
     return [
-      { type: "run", format: 1, at: 0, run },
+      { type: "run", format: HISTORY_FORMAT, at: 0, run },
       { type: "scenario", at: 0, id: SCENARIO, state: "started", title: "Tested", requirement: "It works", exercises },
       ...this.#events,
       ...last,

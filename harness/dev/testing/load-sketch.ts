@@ -1,5 +1,11 @@
 /** Load reports of a fictional service that handles 850 operations per second, for tests of the HTML report. */
-import { type LoadFigures, type LoadReport, type LoadStep, loadSchema } from "../../load/report/load-report.ts";
+import {
+  LOAD_FORMAT,
+  type LoadFigures,
+  type LoadReport,
+  type LoadStep,
+  loadSchema,
+} from "../../load/report/load-report.ts";
 import { benchesOnRecord } from "./reports-on-record.ts";
 
 const CAPACITY = 850;
@@ -50,10 +56,11 @@ export function loadSketch(
   const heldRates = steps.map(({ isHeld, offeredRate }) => (isHeld ? offeredRate : -1));
   const total = figuresOf(0, steps.length * stepMs, rates[0]?.[1] ?? 0);
   return loadSchema.parse({
-    format: 1,
+    format: LOAD_FORMAT,
     result: "pass",
     headline: ["Held 850 operations/s at p99 120 ms.", "No duplicate in 412,000 operations."],
     reasons: [],
+    limitedBy: null,
     notes: [],
     target: "orders",
     operation: "create-order",

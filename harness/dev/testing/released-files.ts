@@ -15,6 +15,16 @@ export async function unpacked(folder: string, name: string): Promise<string> {
   return path;
 }
 
+/** The content of a report of format 1, with the few texts that its upgrade must change. */
+export async function expectedReport(path: string): Promise<object> {
+  const text = (await readFile(path, "utf8"))
+    .replace(/("(?:command|replay)": *"[^"]*?) replay /g, "$1 again ")
+    .replaceAll('"formerName"', '"alias"')
+    .replaceAll('"olderSnapshot"', '"snapshotWithoutLogs"')
+    .replace(/"refused"(?=,\s*"status": *5\d\d)/g, '"server-error"');
+  return { ...JSON.parse(text), format: 2 };
+}
+
 /** Returns the verdicts to compare. It omits `checked`, because a newer invariant may check more cases. */
 export function verdictsIn(
   { verdict, attempts, reconciliation, invariants }: Report,

@@ -2,8 +2,8 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { type BenchReport, type BenchTarget, benchSchema } from "../../load/bench/report/bench-report.ts";
-import { upToDate } from "../../report/older-report.ts";
-import { type Report, reportSchema } from "../../report/report.ts";
+import type { Report } from "../../report/report.ts";
+import { format1Report } from "../../report/upgrade/report.ts";
 import { PROJECT } from "./command.ts";
 
 const KEPT = join(PROJECT, "harness", "dev", "testing", "fixtures", "format-1");
@@ -14,7 +14,7 @@ function jsonIn(...path: readonly string[]): object {
 }
 
 export function reportOnRecord(name: "pass" | "fail" | "inconclusive"): Report {
-  return { ...upToDate(reportSchema.parse(jsonIn(name, "report.json"))), startedAt: STARTED_AT, durationMs: 1_000 };
+  return { ...format1Report.parse(jsonIn(name, "report.json")), startedAt: STARTED_AT, durationMs: 1_000 };
 }
 
 const passing: BenchReport = {

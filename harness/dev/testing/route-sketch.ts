@@ -6,13 +6,12 @@
 import { judgeRun } from "../../api/judge/judge-run.ts";
 import { reportOf } from "../../api/reports/run-report.ts";
 import { historyOf } from "../../history/history-builder.ts";
+import { type StoredFacts, type StoredTrial, upgradedRoute } from "../../history/upgrade/route.ts";
 import type { Judgement } from "../../model/judging/judgement.ts";
 import type { Event } from "../../model/run/event.ts";
-import type { ConfirmedTrial } from "../../model/run/recipe.ts";
-import type { RouteFacts, TrialEnd } from "../../model/run/route-facts.ts";
+import type { TrialEnd } from "../../model/run/route-facts.ts";
 import type { RouteGroup } from "../../model/run/route-group.ts";
 import type { StateChange } from "../../model/run/state-changes.ts";
-import { routeEvent } from "../../model/run/stored-route.ts";
 import type { TracedStatement } from "../../model/run/trace.ts";
 import type { KnownFile } from "../../report/known-file.ts";
 import type { Report } from "../../report/report.ts";
@@ -22,7 +21,7 @@ import { answer, HistorySketch, SCENARIO } from "./history-builder.ts";
 /** A statement of the first (0) or second (1) request. It commits by itself, unless `more` names a transaction. */
 export type StatementSketch = readonly [request: 0 | 1, text: string, more?: Partial<TracedStatement>];
 
-export interface RouteSketch extends Partial<RouteFacts> {
+export interface RouteSketch extends Partial<StoredFacts> {
   readonly route: string;
   readonly table?: string;
   /** The number of rows that the route's only trial leaves. `statuses` has the statuses of its two requests. */
@@ -32,7 +31,7 @@ export interface RouteSketch extends Partial<RouteFacts> {
   readonly changes?: Partial<Record<"once" | "twice" | "actual", readonly StateChange[]>>;
   /** Both requests go to one replica, so the trace cannot tell their steps apart. */
   readonly isOneReplica?: boolean;
-  readonly trial?: Partial<ConfirmedTrial>;
+  readonly trial?: Partial<StoredTrial>;
   readonly end?: Partial<TrialEnd>;
   readonly statements?: readonly StatementSketch[];
 }
@@ -79,7 +78,7 @@ function judgementWith(
   isOutOfTime = false,
   later: readonly Event[] = [],
 ): Judgement {
-  const groups = routes.map((group) => routeEvent(group, SCENARIO, 30_000));
+  const groups = routes.map((group): Event => ({ type: "related", at: 30_000, scenario: SCENARIO, group }));
   const events = sketch
     .events()
     .map(
@@ -110,7 +109,7 @@ function groupOfRoute(sketch: RouteSketch, index: number): RouteGroup {
     ...facts
   } = sketch;
   const name = `${facts.route} #${index + 1}`;
-  const played = (count: number, got: readonly number[], given?: readonly StateChange[]): ConfirmedTrial => ({
+  const played = (count: number, got: readonly number[], given?: readonly StateChange[]): StoredTrial => ({
     reference: `clean-${index}-${got.length}`,
     kind: "clean",
     sent: got.map(() => name),
@@ -130,7 +129,7 @@ function groupOfRoute(sketch: RouteSketch, index: number): RouteGroup {
     },
   });
   const own = played(rows, statuses, changes.actual);
-  const tried: ConfirmedTrial = {
+  const tried: StoredTrial = {
     ...own,
     reference: `trial-${index}`,
     kind: "repeat",
@@ -146,7 +145,8 @@ function groupOfRoute(sketch: RouteSketch, index: number): RouteGroup {
     },
     ...trial,
   };
-  return {
+  // The upgrade of format 1 fills in the facts that the sketch leaves out.
+  return upgradedRoute({
     ...groupOf({ name, kind: "journey", measures: {}, members: [name] }, []),
     facts: {
       journey: "smoke",
@@ -163,7 +163,7 @@ function groupOfRoute(sketch: RouteSketch, index: number): RouteGroup {
       ...(changes.twice ? [played(2, [201, 201], changes.twice)] : []),
       tried,
     ],
-  };
+  });
 }
 
 function statementOf([replica, text, more]: StatementSketch, index: number): TracedStatement {

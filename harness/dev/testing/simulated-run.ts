@@ -4,7 +4,7 @@
  */
 
 import { randomOf } from "../../core/random.ts";
-import type { Event } from "../../model/run/event.ts";
+import { type Event, HISTORY_FORMAT } from "../../model/run/event.ts";
 import type { Scenario } from "../../model/run/scenario.ts";
 import type { ContractOverrides } from "../../model/target/contract.ts";
 import { secretsOf } from "../../model/target/secrets.ts";
@@ -97,7 +97,7 @@ function runningOf({ file }: Target): RunningTarget {
 
 function* run(stage: SimulatedStage, { scenarios, size }: SimulationOptions): Process {
   const { time, target, record } = stage;
-  record({ type: "run", format: 1, at: time.now, run: simulatedRunFacts(target, size.seed) });
+  record({ type: "run", format: HISTORY_FORMAT, at: time.now, run: simulatedRunFacts(target, size.seed) });
   yield* runAll(stage, scenarios, size);
   const books = yield* stage.groundTruth.readWhenQuiet();
   record({ type: "observed", at: time.now, scenario: null, books });
@@ -122,7 +122,7 @@ function* runEach(stage: SimulatedStage, scenarios: readonly Scenario[], size: R
     const plan = planIfPossible(scenario, planContextOf(stage.target, stage.running, size, scenario));
     if ("skip" in plan || "lacking" in plan) {
       const reason = "skip" in plan ? plan.skip : plan.lacking;
-      record({ type: "scenario", at: time.now, id, state: "skipped", title, reason });
+      record({ type: "scenario", at: time.now, id, state: "skipped", title, reason, kind: "other" });
       continue;
     }
     record({ type: "scenario", at: time.now, id, state: "started", title, requirement, exercises });

@@ -1,9 +1,11 @@
 /** A small test server, and the runner context (`Stage`) for running plans against it. */
+
 import { once } from "node:events";
 import { createServer, type IncomingMessage } from "node:http";
 import type { AddressInfo } from "node:net";
 import { Failure } from "../../core/fail.ts";
 import { Journal } from "../../history/journal.ts";
+import { HISTORY_FORMAT } from "../../model/run/event.ts";
 import { runFactsOf } from "../../operations/run/run-facts.ts";
 import { openStage, type Stage } from "../../operations/run/stage.ts";
 import { Environment } from "../../service/environment.ts";
@@ -82,6 +84,6 @@ export async function stageAt(
     timeoutMs: 5_000,
   });
   const run = runFactsOf(stage, { seed: 1, version: "0.0.0", command: "" });
-  journal.record({ type: "run", format: 1, at: stage.now(), run });
+  journal.record({ type: "run", format: HISTORY_FORMAT, at: stage.now(), run });
   return { ...stage, [Symbol.asyncDispose]: () => journal[Symbol.asyncDispose]() };
 }

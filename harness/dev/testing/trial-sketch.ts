@@ -1,6 +1,6 @@
 /** Builds the facts and trials of one route, called `A`, for tests of the judge. */
 
-import type { RouteFacts } from "../../model/run/route-facts.ts";
+import { type StoredFacts, upgradedRoute } from "../../history/upgrade/route.ts";
 import type { RouteGroup, RouteTrial } from "../../model/run/route-group.ts";
 import type { StateChange } from "../../model/run/state-changes.ts";
 import { groupOf } from "./group-sketch.ts";
@@ -46,12 +46,13 @@ export function played(
   };
 }
 
+/** The upgrade of format 1 fills in what a test leaves out. So without `evidence`, only names show the roles of tables. */
 export function group(
   clean: Record<string, readonly StateChange[]>,
-  facts: Partial<RouteFacts> = {},
+  facts: Partial<StoredFacts> = {},
   trials: RouteTrial[] = [],
 ): RouteGroup {
-  return {
+  return upgradedRoute({
     ...groupOf({ name: "A", kind: "journey", measures: {}, members: ["A"] }, []),
     facts: {
       journey: "smoke",
@@ -67,5 +68,5 @@ export function group(
       ...Object.entries({ "": [], ...clean }).map(([told, changes]) => played(told, changes, { kind: "clean" })),
       ...trials,
     ],
-  };
+  });
 }

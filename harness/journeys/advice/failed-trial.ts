@@ -4,8 +4,7 @@ import { extended } from "../../model/run/extended.ts";
 import { isGenerated } from "../../model/run/generated-plan.ts";
 import type { History } from "../../model/run/history.ts";
 import type { Violation } from "../../model/run/invariant.ts";
-import { type KeyUse, keyUseIn } from "../../model/run/key-use.ts";
-import { olderMemberFacts } from "../../model/run/older-files.ts";
+import { factsInName, type KeyUse, keyUseIn } from "../../model/run/key-use.ts";
 import type { ConfirmedTrial } from "../../model/run/recipe.ts";
 import type { TrialKind } from "../../model/run/related.ts";
 import type { RouteGroup } from "../../model/run/route-group.ts";
@@ -53,7 +52,7 @@ export function failedTrialOf(history: History, violation: TrialViolation): Fail
     ...new Set([...wrong.map(({ change }) => change.place), ...kept, ...bounded]),
   ];
   const { route: name, alias } = group.facts;
-  const sent = trial.sent.map((member) => group.facts.requests?.[member] ?? olderMemberFacts(member));
+  const sent = trial.sent.map((member) => group.facts.requests[member] ?? factsInName(member));
   const partners = [...new Set(sent.map(({ route }) => route))].filter(
     (other) => other !== name && !trial.plan?.flow && !trial.plan?.cleanup,
   );

@@ -9,7 +9,7 @@ const WORD = /^[a-z][\w .-]*$/i;
 
 /** Measures the worst difference that SQL can. A repair may rebuild the table of keys, so that is left out. */
 export function queriesFor({ wrong, group }: Pick<FailedTrial, "wrong" | "group">): readonly string[] {
-  const { keyRecords = [] } = group.facts.evidence ?? {};
+  const { keyRecords } = group.facts.evidence;
   const all = wrong.filter(({ change }) => !keyRecords.includes(change.place)).map(queriesOf);
   return all.find(({ length }) => length > 0) ?? [];
 }

@@ -6,6 +6,7 @@ import type { PairResult } from "../../model/run/rivals.ts";
 import type { RouteGroup } from "../../model/run/route-group.ts";
 import { updatedColumns } from "../../model/run/route-identity.ts";
 import { type ScoreCell, withCandidates } from "../../model/run/scorecard.ts";
+import { isRecorded } from "../../model/run/unrecorded.ts";
 import { fewNames } from "../../report/reporters/few-names.ts";
 import { writesOnce } from "../judge/right-ends.ts";
 import { routeJudge } from "../judge/route-judge.ts";
@@ -25,14 +26,14 @@ const ONLY_PAGES = "it raced only with page views. Add another request on the sa
 /** A race is stored under only one of its routes, so the cell needs the trials of `all` routes. */
 export function withPartners(cell: ScoreCell, group: RouteGroup, all: readonly RouteGroup[]): ScoreCell {
   const { route, mayRace, pairs } = group.facts;
-  if (cell.situation !== "races" || mayRace === undefined) return cell;
+  if (cell.situation !== "races" || !isRecorded(group.facts, "rivals")) return cell;
   const partners = partnersOf(route, all);
   const results = resultsOf(group, all);
   const isPage = (partner: string): boolean =>
-    all.some(({ facts }) => Object.values(facts.requests ?? {}).some((one) => one.route === partner && one.isPage));
+    all.some(({ facts }) => Object.values(facts.requests).some((one) => one.route === partner && one.isPage));
   const hasRival = partners.length > 0 || results.some((one) => one.route !== route && one.result !== "one-look");
   const lack =
-    (!pairs && olderLackOf(group, partners, all)) ||
+    (!pairs && unmetRivalsOf(group, partners, all)) ||
     (partners.length > 0 && !group.facts.isPage && partners.every(isPage) && ONLY_PAGES) ||
     (cell.state === "impossible" && mayRace && !hasRival && NO_RIVAL);
   return withCandidates({ ...cell, partners }, [
@@ -69,8 +70,8 @@ function candidateOf(
     : settledCandidate(open.id, route === own && result === "apart" ? ONLY_DUPLICATE : RULES[result]);
 }
 
-/** A history of 0.9.0 lists no pairs, but its baselines show which routes change one column. */
-function olderLackOf(group: RouteGroup, partners: readonly string[], all: readonly RouteGroup[]): string | undefined {
+/** If the route has no list of pairs, its baselines show which routes change one column. */
+function unmetRivalsOf(group: RouteGroup, partners: readonly string[], all: readonly RouteGroup[]): string | undefined {
   const records = routeJudge.recordsOf(group);
   const own = updatedColumns(writesOnce(group).filter(({ place }) => !records.includes(place)));
   const unmet = all.flatMap((other) => {
@@ -89,7 +90,7 @@ function partnersOf(route: string, all: readonly RouteGroup[]): string[] {
   const races = all.flatMap(({ facts, trials }) =>
     trials
       .filter(({ end }) => end.situation === "races" && end.bound?.kind !== "staleRead")
-      .map(({ sent }) => new Set(sent.map((member) => facts.requests?.[member]?.route ?? facts.route))),
+      .map(({ sent }) => new Set(sent.map((member) => facts.requests[member]?.route ?? facts.route))),
   );
   const own = races.filter((routes) => routes.has(route));
   return [...new Set(own.flatMap((routes) => [...routes].filter((one) => one !== route || routes.size === 1)))];

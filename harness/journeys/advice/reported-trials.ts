@@ -32,7 +32,7 @@ export function tablesWrittenBy({ trials }: RouteGroup): string[] {
   return [...new Set(changes.map(({ place }) => place))].sort();
 }
 
-/** Returns the trial's stable name and what it got wrong. Undefined for old histories, which store no such name. */
+/** Returns the trial's stable name and what it got wrong. Undefined if the name was not recorded. */
 export function wrongTrialOf(group: RouteGroup, trial: RouteTrial, assessment: Assessment): ReportedTrial | undefined {
   const { identity } = trial.end;
   const wrong = wrongPlacesOf(assessment);

@@ -205,7 +205,7 @@ function comparisonOf(failed: FailedTrial, script: TrialScript): Comparison {
   if (steps.some(({ length }) => length > 1) || own.at(-1)?.reading !== "refusal") return {};
   if (own[0]?.reading === "success" || trial.end.earlier?.length) return { check: changedRetry };
   // A refusal that leaves its key behind shows in the response to its retry.
-  const leavesKey = route.places.every((place) => group.facts.evidence?.holdsKey.includes(place));
+  const leavesKey = route.places.every((place) => group.facts.evidence.holdsKey.includes(place));
   return leavesKey ? { check: changedRetry, steps: [...steps, ...steps.slice(-1)] } : {};
 }
 

@@ -48,7 +48,7 @@ function hasPassedTrial({ trials }: ScoreCell): boolean {
  * route's `races` cell. A failed race counts as untested in this cell, so that only one of the two routes fails.
  */
 function asPartner(cell: ScoreCell, { facts }: RouteGroup, all: readonly RouteGroup[]): ScoreCell {
-  // Up to 0.9.0, no route left a race to its partner.
+  // Only a route with a list of pairs leaves a race to its partner.
   if (cell.situation !== "races" || (facts.pairs === undefined && cell.state !== "impossible")) return cell;
   const theirs = all.map((group) => racesWith(group, facts.route));
   const candidates = theirs
@@ -99,7 +99,7 @@ export function rowOf(group: RouteGroup, all: readonly RouteGroup[], report: Rep
     roles: [...rolesIn(group)],
     trials: reportedTrialsOf(group),
     notCompared: maskedIn(group).map(({ name }) => name),
-    ...(snapshot && snapshot.logs === undefined && { olderSnapshot: snapshot.name }),
+    ...(snapshot && snapshot.logs === undefined && { snapshotWithoutLogs: snapshot.name }),
   };
 }
 

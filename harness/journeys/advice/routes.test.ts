@@ -1,5 +1,11 @@
 import { expect, test } from "vitest";
-import { type RouteSketch, reportOfRoutes, type StatementSketch } from "../../dev/testing/route-sketch.ts";
+import { reportOf } from "../../api/reports/run-report.ts";
+import {
+  judgementOfRoutes,
+  type RouteSketch,
+  reportOfRoutes,
+  type StatementSketch,
+} from "../../dev/testing/route-sketch.ts";
 import { row, set } from "../../dev/testing/trial-sketch.ts";
 import { comparedWith, knownFileOf } from "../../report/known.ts";
 import { reportSchema } from "../../report/report.ts";
@@ -201,8 +207,11 @@ test.each([
 });
 
 test("many routes that no journey reaches are one line in the short views", () => {
-  const reportWith = (length: number) =>
-    reportOfRoutes([{ ...PAY, unreached: Array.from({ length }, (_, index) => `POST /r${index}`) }]);
+  const judgement = judgementOfRoutes([PAY]);
+  const reportWith = (length: number) => {
+    const unreached = Array.from({ length }, (_, index) => `POST /r${index}`);
+    return reportOf({ ...judgement, history: { ...judgement.history, unreached } });
+  };
   const report = reportWith(30);
   for (const view of [briefReport(report, PLAIN), markdownReport(report)]) {
     expect(view).toContain("no test reaches 30 routes: POST /r0");

@@ -33,7 +33,7 @@ function senderOf({ deeds, group, route }: Seen, step: TracedStep): string | und
   const makers = deeds.find((one) => one.step === step)?.makers ?? [];
   const [first, ...others] = new Set(
     makers.map(({ attempt }) =>
-      route.partners.length > 0 ? group.facts.requests?.[attempt.endpoint]?.route : route.name,
+      route.partners.length > 0 ? group.facts.requests[attempt.endpoint]?.route : route.name,
     ),
   );
   return others.length === 0 ? first : undefined;

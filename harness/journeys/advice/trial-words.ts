@@ -28,7 +28,7 @@ export function triggerInWords({ group, trial, keyUse, assessment }: Outcome): s
   // Reword only the standard description of a fault, since a custom one may say more, such as "two retries at once".
   const ofFault = step?.do === "fail" && `${step.member} with ${faultInWords(step.fault)}`;
   if (step?.do === "fail" && others.length === 0 && trial.words === ofFault)
-    return `${plainRequests(step.member)}: ${failureInWords(step.fault, evidence?.keyRecords ?? [])}`;
+    return `${plainRequests(step.member)}: ${failureInWords(step.fault, evidence.keyRecords)}`;
   if (step?.do === "overtake" && others.length === 0) {
     const [first, second = first] = step.members;
     const [moment, point] = [step.isAfter ? "right after" : "before", pointInWords(step.at)];

@@ -41,7 +41,7 @@ function findingOfFlows(flows: FlowEnd): Anomaly | null {
 
 export function boundQuestions(groups: readonly RouteGroup[]): readonly Question[] {
   const all = groups.flatMap(({ facts }) =>
-    (facts.gaps ?? []).flatMap(({ asked }: AskedGap): Question | [] => {
+    facts.gaps.flatMap(({ asked }: AskedGap): Question | [] => {
       if (asked === undefined) return [];
       const { strict, lenient } = asked.answers ?? BOUND_SETTINGS[asked.kind];
       const setting = asked.answers ? "routes" : asked.kind;

@@ -11,7 +11,7 @@ import { choicesFor, lineFor } from "../../model/run/writes.ts";
 import type { RouteAnswer } from "../../model/target/route-answer.ts";
 import { type Assessment, assess, isWrong } from "./assessment.ts";
 import { callRuleLine } from "./fallbacks.ts";
-import { wasOnlyNote } from "./policy.ts";
+import { mayBeBookkeeping } from "./policy.ts";
 import { doubtAboutCall, moneyIn } from "./roles/calls.ts";
 
 /** Judges every trial of a route except the baselines, and caches the results. */
@@ -29,23 +29,18 @@ export const assessmentsOf = onceFor((group: RouteGroup): ReadonlyMap<RouteTrial
  */
 export function countedTrials(group: RouteGroup): readonly (readonly [RouteTrial, Assessment])[] {
   return [...assessmentsOf(group)].flatMap(([trial, assessment]) => {
-    const { isSecondPlay, slowPoll, storedIn } = trial.end;
+    const { isSecondPlay, slowPoll, storedIn, lacksConfirmation } = trial.end;
     const isConfirmed = isSecondPlay && !slowPoll && !storedIn;
     if (!isWrong(assessment) || isConfirmed) return [[trial, assessment] as const];
-    const asked = isSecondPlay ? undefined : downgradedToQuestion(group, trial, assessment);
+    const asked = lacksConfirmation ? downgradedToQuestion(assessment) : undefined;
     return asked ? [[trial, asked] as const] : [];
   });
 }
 
-/**
- * Downgrades a finding in an old history to a question,
- * if that release tolerated it and so never confirmed it with a rerun.
- */
-function downgradedToQuestion(group: RouteGroup, trial: RouteTrial, assessment: Assessment): Assessment | undefined {
-  const wasPlayedAgain = group.trials.some(({ words, end }) => end.isSecondPlay && words === trial.words);
-  if (group.facts.evidence !== undefined || wasPlayedAgain) return undefined;
+/** Turns the finding of an unconfirmed trial into a question, if it has only differences that may be bookkeeping. */
+function downgradedToQuestion(assessment: Assessment): Assessment | undefined {
   const serious = assessment.differences.filter(({ level }) => level !== "note");
-  if (assessment.response?.level === "failure" || !serious.every(wasOnlyNote)) return undefined;
+  if (assessment.response?.level === "failure" || !serious.every(mayBeBookkeeping)) return undefined;
   return { ...assessment, differences: serious.map((one) => ({ ...one, level: "question" })) };
 }
 
@@ -70,14 +65,14 @@ export function choicesAt(group: RouteGroup, difference: StateDifference, isAfte
   if (doubtAboutCall(group, difference)) return choices;
   const { keylessCalls, faultMay } = group.facts;
   const { place } = difference.change;
-  const isTolerated = keylessCalls?.[place] && faultMay[place] === (difference.side === "missing" ? "lose" : "repeat");
+  const isTolerated = keylessCalls[place] && faultMay[place] === (difference.side === "missing" ? "lose" : "repeat");
   if (isTolerated && difference.side === "missing" && moneyIn(group, difference) !== "moved")
     return [
       ...choices.slice(0, 1),
       { when: "if the request may go on without it", line: callRuleLine(group, place, "optional") },
     ];
   if (isTolerated && keylessCalls[place]?.atMostOnce !== undefined) return choices;
-  const isGuessed = keylessCalls?.[place]?.isGuessed;
+  const isGuessed = keylessCalls[place]?.isGuessed;
   const mayRepeat = faultMay[place] === "repeat" || isGuessed;
   if (isTolerated || (difference.side === "extra" && mayRepeat && isAfterFault))
     return [

@@ -22,7 +22,7 @@ export function differencesFrom(group: RouteGroup, trial: RouteTrial, clean: Rou
  * Those caused by another route are ignored only if the trial calls that route.
  */
 export function varyingIn({ facts }: RouteGroup, trial: RouteTrial): Varying {
-  const routes = trial.sent.map((member) => facts.requests?.[member]?.route ?? "");
+  const routes = trial.sent.map((member) => facts.requests[member]?.route ?? "");
   return Object.assign(
     {},
     facts.varying,

@@ -55,6 +55,6 @@ export function fallbackChoices(group: RouteGroup, { fault }: RouteTrial): Quest
 /** The line of a target file that adds a call to those of its dependency with this rule. */
 export function callRuleLine({ facts }: RouteGroup, place: string, rule: "optional" | "required"): string {
   const { dependency, route } = routeAt(place);
-  const listed = (facts.callRules?.[rule] ?? []).map(routeAt).filter((one) => one.dependency === dependency);
+  const listed = facts.callRules[rule].map(routeAt).filter((one) => one.dependency === dependency);
   return `dependencies.${dependency}.${rule}: ${JSON.stringify([...listed.map((one) => one.route), route])}`;
 }

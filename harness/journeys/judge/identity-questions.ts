@@ -10,9 +10,7 @@ import { reusedKeyQuestion } from "./client/reused-key.ts";
 import { hasUnclearRefusal } from "./mixed-operations.ts";
 
 export function identityQuestions(groups: readonly RouteGroup[]): readonly Question[] {
-  const ofGaps = groups.flatMap(({ facts }) =>
-    (facts.gaps ?? []).flatMap(({ question }: QuestionGap) => question ?? []),
-  );
+  const ofGaps = groups.flatMap(({ facts }) => facts.gaps.flatMap(({ question }: QuestionGap) => question ?? []));
   const ofKeys = groups.flatMap((group) =>
     group.trials.flatMap((trial) => (hasUnclearRefusal(group, trial) ? reusedKeyQuestion(group, trial) : [])),
   );

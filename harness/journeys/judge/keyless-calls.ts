@@ -2,6 +2,7 @@
 
 import { routeAt } from "../../model/run/outbound.ts";
 import { differencesBetween } from "../../model/run/state-changes.ts";
+import { isRecorded } from "../../model/run/unrecorded.ts";
 import { varyingIn } from "./differences.ts";
 import { hasSuccess, writesOfRepeat } from "./right-ends.ts";
 import { mayBePayment, moneyIn } from "./roles/calls.ts";
@@ -14,7 +15,7 @@ import { isUnanswered } from "./unanswered-repeat.ts";
  */
 export function isCallOfPausedOwner({ group, trial, difference, differences }: DifferenceContext): boolean {
   const { place } = difference.change;
-  if (difference.side !== "extra" || group.facts.keylessCalls?.[place] === undefined) return false;
+  if (difference.side !== "extra" || group.facts.keylessCalls[place] === undefined) return false;
   const extra = differences.filter(({ side, change }) => side === "extra" && change.place === place);
   return extra.length <= (trial.end.callsAfterPause ?? []).filter((site) => site === place).length;
 }
@@ -31,7 +32,7 @@ export function isCallInDoubt(context: DifferenceContext): boolean {
 function repeatsGuessedCall(context: DifferenceContext): boolean {
   const { group, trial, difference } = context;
   const { place } = difference.change;
-  if (!group.facts.keylessCalls?.[place]?.isGuessed || !isDisturbed(trial)) return false;
+  if (!group.facts.keylessCalls[place]?.isGuessed || !isDisturbed(trial)) return false;
   const isOfRepeat = isUnanswered(group) && writesOfRepeat(group).some(({ change }) => change.place === place);
   return !isOfRepeat && copiesIn(context).includes(difference);
 }
@@ -86,19 +87,19 @@ function mayMoveMoney(context: DifferenceContext): boolean {
   const money = moneyIn(group, difference);
   if (money === "moved") return true;
   if (isAnswered(context)) return difference.side === "missing" && mayBePayment(group, difference);
-  return money === "named" || group.facts.evidence?.messages?.includes(difference.change.place) === false;
+  return (
+    money === "named" ||
+    (isRecorded(group.facts, "messages") && !group.facts.evidence.messages.includes(difference.change.place))
+  );
 }
 
-/**
- * Whether the target file allows a fault to repeat or lose this call.
- * False for histories of earlier releases, which never confirmed such trials.
- */
+/** Whether the target file allows a fault to repeat or lose this call. */
 function isTolerated(context: DifferenceContext): boolean {
   const { change, side } = context.difference;
-  const isKeyless = context.group.facts.keylessCalls?.[change.place] !== undefined;
+  const isKeyless = context.group.facts.keylessCalls[change.place] !== undefined;
   return isKeyless && mayBeLostOrRepeated(context) === (side === "extra" ? "repeat" : "lose");
 }
 
 function isAnswered({ group, difference }: DifferenceContext): boolean {
-  return group.facts.keylessCalls?.[difference.change.place]?.atMostOnce !== undefined;
+  return group.facts.keylessCalls[difference.change.place]?.atMostOnce !== undefined;
 }

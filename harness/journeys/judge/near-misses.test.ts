@@ -6,7 +6,7 @@
 import { expect, test } from "vitest";
 import { FAULT, group, KEYED, played, REFUSES, row, set } from "../../dev/testing/trial-sketch.ts";
 import { NEW_KEY } from "../../model/run/key-use.ts";
-import type { RoleEvidence } from "../../model/run/role-evidence.ts";
+import { NO_EVIDENCE, type RoleEvidence } from "../../model/run/role-evidence.ts";
 import type { RouteFacts } from "../../model/run/route-facts.ts";
 import type { RouteGroup, RouteTrial } from "../../model/run/route-group.ts";
 import type { StateChange } from "../../model/run/state-changes.ts";
@@ -20,7 +20,7 @@ type Changes = readonly StateChange[];
 type Case = readonly [RouteGroup, RouteTrial];
 
 const seen = (more: Partial<RoleEvidence> = {}) => ({
-  evidence: { holdsKey: [], keyRecords: [], polled: [], transient: [], caches: [], numbers: {}, ...more },
+  evidence: { ...NO_EVIDENCE, ...more },
 });
 const order = (cells = {}) => row("orders", { total: "30", ...cells });
 const mail = (): StateChange => ({ place: "POST /mails at mail", kind: "call", cells: {} });
@@ -143,7 +143,7 @@ const CASES: Record<string, readonly Case[]> = {
     retried([order(), mail(), mail()]),
   ),
   healed: on(keyed([order(), paid]), retried([order()], { healedBy: "B" }), retried([order()])),
-  "older-snapshot": under(
+  "no-logs-line": under(
     played("A201", [order()], FAULT),
     keyless([order(), row("t")], snapshot()),
     keyless([order(), row("t")], snapshot([])),

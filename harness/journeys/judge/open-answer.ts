@@ -47,7 +47,7 @@ const withAnswer = onceFor((group: RouteGroup): RouteGroup | undefined => {
   // Only rows and calls show how often the work ran. A number that two requests have moved once is a lost update,
   // which also hits two different requests, whatever the answer is.
   if (effectsOfRepeat(group).every(({ side }) => side !== "extra")) return undefined;
-  const own = [name, ...group.members.filter((member) => facts.requests?.[member]?.route === facts.route)];
+  const own = [name, ...group.members.filter((member) => facts.requests[member]?.route === facts.route)];
   const onceBy = { ...Object.fromEntries(own.map((member) => [member, "owner"] as const)), ...facts.onceBy };
   return { ...group, facts: { ...facts, answer: "once", onceBy } };
 });

@@ -4,7 +4,7 @@ import { describe, expect, test } from "vitest";
 import { PROJECT } from "../../dev/testing/command.ts";
 import { NAMINGS, renamer } from "../../dev/testing/other-names.ts";
 import { FAULT, group, KEYED, played, REFUSES, row, set } from "../../dev/testing/trial-sketch.ts";
-import type { RoleEvidence } from "../../model/run/role-evidence.ts";
+import { NO_EVIDENCE, type RoleEvidence } from "../../model/run/role-evidence.ts";
 import type { RouteFacts } from "../../model/run/route-facts.ts";
 import type { RouteGroup, RouteTrial } from "../../model/run/route-group.ts";
 import type { StateChange } from "../../model/run/state-changes.ts";
@@ -19,10 +19,9 @@ import { weighedTrials } from "./weighed-trials.ts";
 
 type Changes = readonly StateChange[];
 
-const NOTHING: RoleEvidence = { holdsKey: [], keyRecords: [], polled: [], transient: [], caches: [], numbers: {} };
-const seen = (evidence: Partial<RoleEvidence> = {}) => ({ evidence: { ...NOTHING, ...evidence } });
+const seen = (evidence: Partial<RoleEvidence> = {}) => ({ evidence: { ...NO_EVIDENCE, ...evidence } });
 const listing = (...logs: string[]) => ({ snapshot: { name: "smoke.routes.yaml", logs } });
-const OLDER = { snapshot: { name: "smoke.routes.yaml" } };
+const WITHOUT_LOGS = { snapshot: { name: "smoke.routes.yaml" } };
 const REPEATED = { repeat: { member: "A", status: 201, reading: "success" } };
 const order = () => row("orders", { total: "30" });
 const state = () => set("state", "open", "done", "bookings");
@@ -90,7 +89,7 @@ describe("no name of a table or column lets a defect pass", () => {
     const words = Array.from({ length: 12 }, (_, at) => `name${at}`);
     for (const names of NAMINGS.map((naming) => renamer(naming)))
       for (const [table, column] of words.map((word) => [names.table(word), names.column(word)] as const))
-        for (const snapshot of [{}, OLDER, listing(table, `${table}.${column}`)]) {
+        for (const snapshot of [{}, WITHOUT_LOGS, listing(table, `${table}.${column}`)]) {
           const [once, trial, twice] = defect(table, column);
           const actual = ruling(route(once, { ...facts, ...snapshot }, twice), trial);
           expect(actual, `${table}.${column} with ${JSON.stringify(snapshot)}`).toMatch(/^(failure|question)/);
@@ -140,8 +139,8 @@ describe("a swallowed insert", () => {
     expect(lost("shipments", listing("shipments"))).toBe("note log");
   });
 
-  test("stays a note with a snapshot of an earlier release", () => {
-    expect(lost("shipments", OLDER)).toBe("note older-snapshot");
+  test("stays a note with a snapshot that has no `logs` line", () => {
+    expect(lost("shipments", WITHOUT_LOGS)).toBe("note no-logs-line");
   });
 
   test("has a quantity unless the schema or the value shows an id", () => {

@@ -6,6 +6,7 @@
 
 import { NEW_KEY } from "../../model/run/key-use.ts";
 import type { StateDifference } from "../../model/run/state-changes.ts";
+import { isRecorded } from "../../model/run/unrecorded.ts";
 import { mayUndoPayment } from "./client/refused-work.ts";
 import { isExtraRow, isListedIn } from "./differences.ts";
 import { fallbackIn } from "./fallbacks.ts";
@@ -210,7 +211,7 @@ export const POLICY: readonly Rule<Case>[] = [
   {
     id: "copied-session",
     level: "question",
-    when: "Two concurrent sign-ups with one session both succeed. This rule applies only to histories of earlier releases",
+    when: "Two concurrent sign-ups with one session both succeed. This rule applies only if the second one had a copy of the first one's session",
     because: "only the copied session causes the refusal",
     applies: hasCopiedSession,
   },
@@ -222,10 +223,10 @@ export const POLICY: readonly Rule<Case>[] = [
     applies: isOfKeyRecord,
   },
   {
-    id: "older-snapshot",
+    id: "no-logs-line",
     level: "note",
     when: 'The snapshot has no `logs` line, the data looks like bookkeeping without a quantity, and no request promises "once"',
-    applies: (context) => isOlder(context) && !isCall(context) && isLikeHarmlessRecord(context),
+    applies: (context) => listsNoLogs(context) && !isCall(context) && isLikeHarmlessRecord(context),
   },
   {
     id: "may-be-record",
@@ -239,8 +240,8 @@ export const POLICY: readonly Rule<Case>[] = [
   { id: "effect", level: "failure", when: "The rows or calls differ in any other way", applies: () => true },
 ];
 
-/** Whether earlier releases made only a note of such a difference. Old histories then have no rerun that confirms it. */
-export function wasOnlyNote({ rule, because }: Weight): boolean {
+/** Whether the difference is in data that looks like a record of requests, of keys, or of events. */
+export function mayBeBookkeeping({ rule, because }: Weight): boolean {
   const lookedLikeRecord = rule === "effect" && because !== undefined;
   return lookedLikeRecord || ["key-unproved", "may-be-record", "lost-event"].includes(rule);
 }
@@ -276,7 +277,7 @@ function caseOf(difference: StateDifference, comparison: Comparison): Case {
  */
 function isLogInDoubt({ source }: Role, difference: StateDifference, { group, trial }: Comparison): boolean {
   const { place } = difference.change;
-  const isOnlyNamed = source === "name" && group.facts.evidence !== undefined;
+  const isOnlyNamed = source === "name" && isRecorded(group.facts, "roles");
   if (group.facts.unread.includes(place))
     return isOnlyNamed && isExtraRow(difference) && !isDisturbed(trial) && isSkippedByRepeat(group, place);
   if (isOnlyNamed) return true;
@@ -307,12 +308,9 @@ function isOfKeyRecord({ role, difference: { side, change }, clean, trial }: Cas
   return role?.kind === "keys" && (side !== "extra" || rowsIn(clean) === 0 || rowsIn(trial) <= keys);
 }
 
-/**
- * Whether the request was sent again at the end of the trial. Failed retries count.
- * Earlier releases did so after every fault, without recording it.
- */
+/** Whether the request was sent again at the end of the trial. Failed retries count. */
 function wasRepeated({ group, trial }: Case): boolean {
-  const hasUnmarkedRepeat = group.facts.evidence === undefined && trial.fault !== undefined;
+  const hasUnmarkedRepeat = !isRecorded(group.facts, "final-retries") && trial.fault !== undefined;
   return trial.end.repeat !== undefined || !hasSuccess(trial) || hasUnmarkedRepeat;
 }
 
@@ -320,8 +318,8 @@ function isLikeHarmlessRecord({ likeness, isOnce, group, difference }: Case): bo
   return likeness !== undefined && !isOnce && !mayHaveQuantity(group, difference);
 }
 
-function isOlder({ group: { facts } }: Case): boolean {
-  return facts.evidence === undefined || (facts.snapshot !== undefined && facts.snapshot.logs === undefined);
+function listsNoLogs({ group: { facts } }: Case): boolean {
+  return !isRecorded(facts, "roles") || (facts.snapshot !== undefined && facts.snapshot.logs === undefined);
 }
 
 function isCall({ difference }: Case): boolean {

@@ -1,9 +1,8 @@
 import { expect, test } from "vitest";
 import { reportOfRoutes } from "../../dev/testing/route-sketch.ts";
-import type { RoleEvidence } from "../../model/run/role-evidence.ts";
+import { NO_EVIDENCE } from "../../model/run/role-evidence.ts";
 import type { StateChange } from "../../model/run/state-changes.ts";
 
-const EVIDENCE: RoleEvidence = { holdsKey: [], keyRecords: [], polled: [], transient: [], caches: [], numbers: {} };
 const POOLS = { coupons: ["sales.code"] };
 
 function sale(row: string, cents = "1250"): readonly StateChange[] {
@@ -20,6 +19,10 @@ test.each([
   ["two rows", POOLS, [...sale("2"), ...sale("3")], "fail"],
   ["the same row with another row's code", POOLS, [...sale("1").slice(0, 1), ...sale("2").slice(1)], "fail"],
 ])("a race that takes %s", (_, rowPools, actual, verdict) => {
-  const sketch = { route: "POST /coupons", evidence: { ...EVIDENCE, rowPools }, changes: { once: sale("1"), actual } };
+  const sketch = {
+    route: "POST /coupons",
+    evidence: { ...NO_EVIDENCE, rowPools },
+    changes: { once: sale("1"), actual },
+  };
   expect(reportOfRoutes([{ ...sketch, trial: { kind: "interleaving" } }]).verdict).toBe(verdict);
 });

@@ -13,7 +13,7 @@ interface Compared {
 
 /** Names the trial's rows as the baseline does, if both have taken equally many. A fault locks no row for another request. */
 export function withRowsOfBaseline({ facts }: RouteGroup, trial: RouteTrial, clean: RouteTrial): Compared {
-  const pools = trial.fault === undefined ? Object.entries(facts.evidence?.rowPools ?? {}) : [];
+  const pools = trial.fault === undefined ? Object.entries(facts.evidence.rowPools ?? {}) : [];
   let compared: Compared = { changes: trial.end.changes, copies: {} };
   for (const [place, sites] of pools) {
     const [actual, expected] = [rowsIn(trial, place), rowsIn(clean, place)];

@@ -26,11 +26,11 @@ export function isJobRow(
   { facts: { queues, evidence } }: RouteGroup,
   { place, kind, cells, refs }: StateChange,
 ): boolean {
-  if (kind !== "insert" || !queues?.includes(baseNameOf(place)) || evidence?.holdsKey.includes(place)) return false;
+  if (kind !== "insert" || !queues?.includes(baseNameOf(place)) || evidence.holdsKey.includes(place)) return false;
   const isOfBusiness = ([column, value]: readonly [string, string | null]): boolean => {
     if (isInJson(column)) return false;
     if (!isNumeric(value)) return refs?.[column] !== undefined;
-    const { type, fields } = evidence?.numbers[`${place}.${column}`] ?? {};
+    const { type, fields } = evidence.numbers[`${place}.${column}`] ?? {};
     return type === "id" || (fields !== undefined && Math.abs(Number(value)) > SETTING_MAX);
   };
   return Object.keys(cells).some(isInJson) && !Object.entries(cells).some(isOfBusiness);
@@ -41,7 +41,7 @@ function isLikeFinishedJob(context: DifferenceContext): boolean {
   const { group, trial, difference } = context;
   // The job of another route may differ only in its payload, and have no visible work.
   const isOwn = trial.sent.every(
-    (name) => name === group.name || group.facts.requests?.[name]?.route === group.facts.route,
+    (name) => name === group.name || group.facts.requests[name]?.route === group.facts.route,
   );
   return writesOnce(group).some((finished) =>
     differencesBetween([difference.change], [finished], varyingIn(group, trial)).every(

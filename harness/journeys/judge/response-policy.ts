@@ -29,7 +29,7 @@ export const RESPONSE_POLICY: readonly Rule<Case>[] = [
       kind === "not-refused" &&
       !formIn(trial) &&
       ((facts.onceBy[name] !== "header" && !facts.isPlainKey) ||
-        (facts.evidence?.isKeyOnlyMeasured === true && trial.end.identity?.family !== "other-user")) &&
+        (facts.evidence.isKeyOnlyMeasured === true && trial.end.identity?.family !== "other-user")) &&
       (facts.answer !== "once" || facts.scope !== undefined),
   },
   {

@@ -32,7 +32,7 @@ export function reactionTo(group: RouteGroup, victim: RouteTrial, write: StateDi
 }
 
 /**
- * Lists the planted defects at this write that pass only because the snapshot is from an earlier release,
+ * Lists the planted defects at this write that pass only because the snapshot has no `logs` line,
  * or because the question about the route's repeat is open. Each comes with its reason.
  */
 export function notedDefects(group: RouteGroup, victim: RouteTrial, write: StateDifference): Place["excuses"] {
@@ -42,7 +42,7 @@ export function notedDefects(group: RouteGroup, victim: RouteTrial, write: State
     // Two successes with only one write are right under the answer `once`. The run asks for that answer anyway.
     if (defect === "missing" && assessment && !isWrong(assessment) && answeredOnce(group, victim))
       return [[defect, "it depends on the answer `once` or `allowed`"]];
-    const noted = assessment?.differences.find(({ rule }) => rule === "older-snapshot");
+    const noted = assessment?.differences.find(({ rule }) => rule === "no-logs-line");
     const isThere = noted?.difference.change.place === write.change.place;
     return isThere ? [[defect, `${noted.because}, so a difference is a note`]] : [];
   });

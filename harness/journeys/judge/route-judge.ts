@@ -84,7 +84,7 @@ function runsAgain(group: RouteGroup, twice: RouteTrial): boolean {
  * Its payload in a log or an idempotency-key table does not count.
  */
 function hasOtherEffect(group: RouteGroup, play: RouteTrial): boolean {
-  const { holdsKey = [] } = group.facts.evidence ?? {};
+  const { holdsKey } = group.facts.evidence;
   return (comparedWithOneRequest(group, play)?.differences ?? []).some(({ level, difference: { change } }) => {
     const isRecord = holdsKey.includes(change.place) || isOfEachTry(group, change.place);
     const mayBeEffect = !isRecord || isOnlyPlace(group, change.place);

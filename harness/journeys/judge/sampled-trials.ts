@@ -9,7 +9,7 @@ const SAMPLES: Readonly<Record<string, string>> = {
 };
 
 export function samplingNotes({ facts, trials }: RouteGroup): readonly string[] {
-  const rules = new Set(facts.gaps?.flatMap(({ rule }) => rule ?? []));
+  const rules = new Set(facts.gaps.flatMap(({ rule }) => rule ?? []));
   return [
     ...[...rules].flatMap((rule) => SAMPLES[rule] ?? []),
     ...(trials.some(batchOf) ? ["batches that share an item were sent in turn, and never at once"] : []),

@@ -114,7 +114,6 @@ test.each([
   ["impossible", "pass", "impossible", "pass"],
   ["implied", "pass", "limit", "pass"],
   ["listed", "limit", "limit", "pass"],
-  ["partial", "limit", "limit", "pass"],
   ["limit", "limit", "limit", "pass"],
   ["undecided", "undecided", "undecided", "inconclusive"],
 ] as const)(

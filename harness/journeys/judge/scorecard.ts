@@ -7,7 +7,6 @@ import { grouped } from "../../core/grouped.ts";
 import { onceFor } from "../../core/once-for.ts";
 import { type Candidate, openCandidate, RANKS } from "../../model/run/candidates.ts";
 import { plainRequests } from "../../model/run/key-use.ts";
-import { olderMissedSituation } from "../../model/run/older-files.ts";
 import { repeatOf } from "../../model/run/route-facts.ts";
 import type { RouteGroup, RouteTrial } from "../../model/run/route-group.ts";
 import {
@@ -21,7 +20,7 @@ import {
   withCandidates,
 } from "../../model/run/scorecard.ts";
 import type { TrialIdentity } from "../../model/run/trial-identity.ts";
-import { type MissedGap, missedGap, situationOfTrial } from "../../model/run/trial-situation.ts";
+import { type MissedGap, situationOfTrial } from "../../model/run/trial-situation.ts";
 import { changedRepeatQuestion } from "./changed-repeat.ts";
 import { assessmentsOf, routeLineOf } from "./counted-trials.ts";
 import { callQuestions, routeQuestions } from "./repeat-question.ts";
@@ -59,7 +58,7 @@ export function cellsOf(group: RouteGroup): ScoreCell[] {
   const missesPlantedDefects = victimsIn(group).length > 0 && !isProved(group);
   return SITUATION_IDS.map((situation) => {
     const own = evidenceOf(group).filter((one) => one.situation === situation);
-    const { trialsLeft } = group.facts.gaps?.find((one) => one.situation === situation && one.trialsLeft) ?? {};
+    const { trialsLeft } = group.facts.gaps.find((one) => one.situation === situation && one.trialsLeft) ?? {};
     const trials = own.flatMap(({ trial }) => trial ?? []);
     const hasPassed = own.some(({ state }) => state === "pass");
     const doubt = hasPassed && (obstacle ?? group.facts.oldObstacle ?? (missesPlantedDefects && NOT_PROVED));
@@ -141,9 +140,8 @@ const evidenceOf = onceFor((group: RouteGroup): readonly Evidence[] => {
   const gaps = withoutFinished(gapsOf(group), group).map(ofGap);
   const all = [...ofChangedRepeat(group), ...ofRepeat(group, played), ...played, ...gaps];
   const empty = SITUATION_IDS.filter((situation) => all.every((one) => one.situation !== situation));
-  // An empty cell prevents a pass only if the run had that column. Histories without `gaps` had no scorecard at all.
-  const columns: readonly SituationId[] = group.facts.situations ?? (group.facts.gaps ? SITUATION_IDS : []);
-  const stateOf = (situation: SituationId) => (columns.includes(situation) ? "undecided" : "limit");
+  // An empty cell prevents a pass only if the run had that column.
+  const stateOf = (situation: SituationId) => (group.facts.situations.includes(situation) ? "undecided" : "limit");
   return [
     ...all,
     ...empty.map((situation): Evidence => ({ id: ANY_TRIAL, situation, state: stateOf(situation), reason: NO_TRIAL })),
@@ -163,8 +161,8 @@ function ofTrial(group: RouteGroup, trial: RouteTrial, result: TrialResult): Evi
     ...result,
     id: trial.end.candidate ?? trial.words,
     played: trial,
-    situation: situationOfTrial(group, trial),
-    partner: trial.sent.map((one) => group.facts.requests?.[one]?.route).find((one) => one !== group.facts.route),
+    situation: situationOfTrial(trial),
+    partner: trial.sent.map((one) => group.facts.requests[one]?.route).find((one) => one !== group.facts.route),
     trial: {
       name: plainRequests(trial.words),
       result: result.state === "pass" ? "right" : result.state === "fail" ? "failed" : "undecided",
@@ -190,7 +188,7 @@ function ofGap(gap: MissedGap): Evidence {
   return {
     id: gap.candidate ?? trial ?? reason,
     situation,
-    state: kind === "partial" || kind === "listed" ? "limit" : kind,
+    state: kind === "listed" ? "limit" : kind,
     rule: gap.rule,
     isOfSnapshot: gap.isOfSnapshot,
     ...(kind === "listed" && { rank: RANKS.onlyListed }),
@@ -202,17 +200,10 @@ function ofGap(gap: MissedGap): Evidence {
   };
 }
 
-/** Lists the route's coverage gaps, including those that earlier releases stored in `missedTrials` and `notTested`. */
-function gapsOf({ facts: { gaps, missedTrials = [], notTested } }: RouteGroup): readonly CellGap[] {
-  const missed = missedTrials.filter((words) => !gaps?.some(({ trial }) => trial === words));
-  const isAllOpen = notTested !== undefined && !gaps?.some(({ kind }) => kind === "undecided");
-  return [
-    ...(isAllOpen
-      ? SITUATION_IDS.map((situation) => ({ situation, kind: "undecided", reason: notTested }) as const)
-      : []),
-    ...(gaps ?? []),
-    ...missed.map((words) => missedGap(olderMissedSituation(words), words)),
-  ];
+/** Lists the route's coverage gaps. If no gap shows where the route is `notTested`, that holds for all cells. */
+function gapsOf({ facts: { gaps, notTested } }: RouteGroup): readonly CellGap[] {
+  if (notTested === undefined || gaps.some(({ kind }) => kind === "undecided")) return gaps;
+  return [...SITUATION_IDS.map((situation) => ({ situation, kind: "undecided", reason: notTested }) as const), ...gaps];
 }
 
 function ofChangedRepeat({ facts }: RouteGroup): readonly Evidence[] {

@@ -3,6 +3,7 @@
 import type { RouteGroup, RouteTrial } from "../../model/run/route-group.ts";
 import { isNumeric, type StateChange, type StateDifference, siteOfDifference } from "../../model/run/state-changes.ts";
 import { SUM_TOLERANCE } from "../../model/run/tolerances.ts";
+import { isRecorded } from "../../model/run/unrecorded.ts";
 import { isExtraRow } from "./differences.ts";
 import { isOnlyPlace, isSkippedByRepeat, writesOnce } from "./right-ends.ts";
 import { isCacheFill } from "./roles/likeness.ts";
@@ -34,7 +35,7 @@ export function isMarkOfRetry({ group, trial, difference }: DifferenceContext): 
 export function isLeftLock({ group, trial, clean, difference }: DifferenceContext): boolean {
   const { change } = difference;
   const hasTime = change.times !== undefined || Object.values(change.cells).includes("<today>");
-  const expires = change.expires || (hasTime && group.facts.evidence?.transient.includes(change.place) === true);
+  const expires = change.expires || (hasTime && group.facts.evidence.transient.includes(change.place));
   const isLeft = isDisturbed(trial) && isExtraRow(difference) && usualRows(group, clean, change.place).length === 0;
   return (isLeft || isRenewedClaim(group, trial, difference)) && expires && !hasClearQuantity(group, difference);
 }
@@ -106,7 +107,7 @@ export function isDisturbed({ fault, end }: RouteTrial): boolean {
 }
 
 function holdsKey({ facts }: RouteGroup, { change }: StateDifference): boolean {
-  return facts.evidence?.holdsKey.includes(change.place) ?? true;
+  return !isRecorded(facts, "roles") || facts.evidence.holdsKey.includes(change.place);
 }
 
 export function usualRows(group: RouteGroup, clean: RouteTrial, place: string): readonly StateChange[] {

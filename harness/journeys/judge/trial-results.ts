@@ -8,6 +8,7 @@ import type { RouteGroup, RouteTrial } from "../../model/run/route-group.ts";
 import type { CellState } from "../../model/run/scorecard.ts";
 import { differenceInWords, siteOfDifference } from "../../model/run/state-changes.ts";
 import { type MissedGap, RATE_LIMITED } from "../../model/run/trial-situation.ts";
+import { isRecorded } from "../../model/run/unrecorded.ts";
 import { type Assessment, isWrong, levelOf } from "./assessment.ts";
 import { assessmentsOf, countedTrials } from "./counted-trials.ts";
 import { isSurplus } from "./differences.ts";
@@ -54,7 +55,7 @@ function withRateLimit({ trials, facts }: RouteGroup, trial: RouteTrial, result:
   const isRateLimited =
     result.state === "undecided" &&
     (trials.some(({ words, end }) => words === trial.words && end.responses.some(isRefused)) ||
-      facts.gaps?.some((gap: MissedGap) => gap.trial === trial.words && gap.isRateLimited));
+      facts.gaps.some((gap: MissedGap) => gap.trial === trial.words && gap.isRateLimited));
   return isRateLimited ? { ...result, isRateLimited, reason: `${result.reason}: ${RATE_LIMITED}` } : result;
 }
 
@@ -119,10 +120,10 @@ function awaitedRecovery({ words, end }: RouteTrial): string {
 
 /**
  * Marks a trial as undecided.
- * In old histories, which do not record whether a trial ended too early, the mark does not prevent a pass.
+ * If the history does not say whether a trial ended too early, the mark does not prevent a pass.
  */
 function doubt({ facts }: RouteGroup, reason: string): TrialResult {
-  return { state: facts.gaps === undefined ? "limit" : "undecided", reason };
+  return { state: isRecorded(facts, "early-ends") ? "undecided" : "limit", reason };
 }
 
 function overlap(first: Assessment, second: Assessment): boolean {

@@ -28,5 +28,5 @@ test.each<[string, TrialPlan]>([
   ["the key of another user", variation("as the user of POST /ship")],
   ["the key of POST /ship", variation("with the key of POST /ship #2")],
 ])("a trial keeps the name: %s", (name, plan) => {
-  expect(identityOf(plan, { route: "POST /pay" }).name).toBe(name);
+  expect(identityOf(plan, { route: "POST /pay", requests: {} }).name).toBe(name);
 });

@@ -6,8 +6,7 @@
 import { BATCH_TRIALS } from "../../model/run/batch.ts";
 import { BOUND_NAMES } from "../../model/run/effect-bound.ts";
 import { FAULT_FORMS } from "../../model/run/fault-form.ts";
-import { hasNewKey, hasSecondCredential, type KeyUse, keyUseIn } from "../../model/run/key-use.ts";
-import { olderMemberFacts } from "../../model/run/older-files.ts";
+import { factsInName, hasNewKey, hasSecondCredential, type KeyUse, keyUseIn } from "../../model/run/key-use.ts";
 import type { RouteFacts } from "../../model/run/route-facts.ts";
 import { FORMS, formIn } from "../../model/run/route-identity.ts";
 import {
@@ -34,7 +33,7 @@ export function identityOf(plan: TrialPlan, facts: Pick<RouteFacts, "route" | "r
   const { kind, start, steps } = plan;
   const [step, next] = steps;
   const sent = steps.flatMap(membersIn);
-  const routeOf = (member: string): string => (facts.requests?.[member] ?? olderMemberFacts(member)).route;
+  const routeOf = (member: string): string => (facts.requests[member] ?? factsInName(member)).route;
   const partner = sent.map(routeOf).find((route) => route !== facts.route);
   if (plan.isOfRules) return { family: "late-repeat", name: "a clean sequence" };
   if (plan.cleanup) {

@@ -8,7 +8,11 @@ import { redacted } from "../../model/target/secrets.ts";
 import { rulesOf } from "../../service/stores/changes/table-rules.ts";
 import type { RouteSetting } from "./route-setting.ts";
 
-type FixedFacts = Omit<RouteFacts, "onceBy" | "varying" | "varyingWith">;
+type FixedFacts = Omit<
+  RouteFacts,
+  "onceBy" | "varying" | "varyingWith" | "gaps" | "situations" | "results" | "requests"
+> &
+  Partial<Pick<RouteFacts, "requests">>;
 /** The facts that trials update. `groupOf` takes the remaining facts from the baselines. */
 export type Facts = { -readonly [Key in keyof FixedFacts]: FixedFacts[Key] };
 
@@ -44,7 +48,7 @@ export function groupOf({ name, setting, facts, trials, omitted, gaps }: RouteSo
       results: learnt.results.all,
       varying: comparison.varying,
       varyingWith: comparison.varyingWith,
-      ...(facts.evidence && { evidence: { ...facts.evidence, polled: polledPlacesOf(setting) } }),
+      evidence: { ...facts.evidence, polled: polledPlacesOf(setting) },
     },
     measures: {},
     trials: [...baselines.trials, ...trials],

@@ -3,6 +3,7 @@
 import { isDeepStrictEqual } from "node:util";
 import { firstCallsIn } from "../../model/run/first-calls.ts";
 import { routeAt } from "../../model/run/outbound.ts";
+import { NO_EVIDENCE } from "../../model/run/role-evidence.ts";
 import type { RouteFacts } from "../../model/run/route-facts.ts";
 import { baseNameOf, isPattern } from "../../model/run/writes.ts";
 import { type JourneyFile, snapshotNameOf, valueFor } from "../../model/target/journeys.ts";
@@ -79,10 +80,10 @@ export async function factsOf(writer: Writer, all: readonly JourneyRequest[], jo
     route: name,
     ...(request.alias !== name && { alias: request.alias }),
     firstCalls: await firstCallsOf(writer),
-    ...(roles && {
-      ...roles,
-      evidence: { ...roles.evidence, ...ofKey, ...ofPools, transient: await transientOf(writer) },
-    }),
+    ...roles,
+    evidence: roles ? { ...roles.evidence, ...ofKey, ...ofPools, transient: await transientOf(writer) } : NO_EVIDENCE,
+    // Set even if it is empty, because a further environment overwrites its facts with those of the first.
+    notRecorded: roles ? [] : (["roles", "messages"] as const),
     ...(file &&
       hasSnapshot(file) && {
         snapshot: { name: snapshotNameOf(journey, file), ...(file.logs && { logs: file.logs }) },

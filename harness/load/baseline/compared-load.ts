@@ -1,6 +1,5 @@
 /** What a comparison takes from a load.json, and whether two loads are comparable. */
 
-import { olderLoadLimit } from "../../model/run/older-files.ts";
 import type { ComparedLoad } from "../report/load-baseline.ts";
 import type { LoadFigures, LoadReport } from "../report/load-report.ts";
 import { percentText, rateText } from "../report/load-words.ts";
@@ -60,15 +59,7 @@ export function valuesIn(
   return byOperation?.[operation] ?? null;
 }
 
-function doubtOf({
-  shard,
-  ending,
-  reasons,
-  figures,
-  load,
-  held,
-  limitedBy = olderLoadLimit(reasons),
-}: LoadReport): string | null {
+function doubtOf({ shard, ending, figures, load, held, limitedBy }: LoadReport): string | null {
   if (shard !== undefined && shard.count > 1) return "is only one shard";
   if (ending !== "done") return "did not run to its end";
   if (figures.latencyMicros === null) return "sent no request";

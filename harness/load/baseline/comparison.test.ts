@@ -4,6 +4,7 @@ import { loadPage } from "../report/html/load-page.tsx";
 import { loadMarkdown } from "../report/load-markdown.ts";
 import { type LoadReport, loadSchema } from "../report/load-report.ts";
 import { loadTerminal } from "../report/load-terminal.ts";
+import { format1Load } from "../report/upgrade.ts";
 import { changeLimitOf } from "./change-limit.ts";
 import { comparedLoad } from "./compared-load.ts";
 import { withComparison } from "./comparison.ts";
@@ -43,17 +44,17 @@ test.each([
   ["recovery < baseline", /unknown figure recovery/],
 ])("%s is refused", (limit, message) => expect(() => changeLimitOf(limit)).toThrow(message));
 
+const ofFormat1 = (reason: string) =>
+  format1Load.parse({ ...loadWith(100), format: 1, limitedBy: undefined, reasons: [reason] });
+
 test.each<[string, LoadReport]>([
   ["the offered rate was 800/s, and is 500/s now", loadWith(100, {}, 800)],
   ["the operation was refund, and is create-order now", loadWith(100, { operation: "refund" })],
   ["the baseline did not run to its end", loadWith(100, { ending: "interrupted" })],
   ["the baseline is only one shard", loadWith(100, { shard: { index: 1, count: 2, id: crypto.randomUUID() } })],
   ["the baseline lacks a shard", loadWith(100, { limitedBy: "missing-shard" })],
-  ["the baseline lacks a shard", loadWith(100, { limitedBy: undefined, reasons: ["shard 2/2 is missing. Run it"] })],
-  [
-    "the baseline was limited by its generator",
-    loadWith(100, { limitedBy: undefined, reasons: ["the generator fell behind at 500"] }),
-  ],
+  ["the baseline lacks a shard", ofFormat1("shard 2/2 is missing. Run it")],
+  ["the baseline was limited by its generator", ofFormat1("the generator fell behind at 500")],
 ])("a kept limit is no pass if %s", (warning, before) => {
   const report = compared(loadWith(50), "p99 < baseline", before);
   expect(report).toMatchObject({ result: "inconclusive", baseline: { warnings: [warning] } });

@@ -5,7 +5,7 @@ import { Failure } from "../../core/fail.ts";
 import { settleAll } from "../../core/settle-all.ts";
 import { Journal } from "../../history/journal.ts";
 import { emptyOf } from "../../history/report-directory.ts";
-import type { Ending } from "../../model/run/event.ts";
+import { type Ending, HISTORY_FORMAT } from "../../model/run/event.ts";
 import type { InvariantId } from "../../model/run/invariant.ts";
 import { newRunId } from "../../model/run/run-id.ts";
 import { BENCH_SCENARIO } from "../../model/run/scenario.ts";
@@ -146,7 +146,7 @@ export class TargetBench implements Subject, AsyncDisposable {
     const { stage, loadTarget, operation } = this;
     await checkDurable(stage);
     await stage.state.rules?.begin(stage.signal);
-    stage.journal.record({ type: "run", format: 1, at: stage.now(), run: this.#facts(options) });
+    stage.journal.record({ type: "run", format: HISTORY_FORMAT, at: stage.now(), run: this.#facts(options) });
     teachSetups([stage], await learnSetups(stage));
     await this.#checkRequests();
     this.caveats.push(...(await commitCaveats(stage)));

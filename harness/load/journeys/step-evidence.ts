@@ -58,6 +58,16 @@ export async function evidenceOf(
       ...(isPage(one) && { isPage: true }),
       unread: [],
       faultMay: {},
+      // A load plays no trials, which need the remaining facts.
+      requests: {},
+      gaps: [],
+      situations: [],
+      results: [],
+      differentRequest: "open",
+      callRules: { optional: [], required: [] },
+      mayRace: true,
+      firstCalls: [],
+      keylessCalls: {},
     };
     const ofRepeat = one.answer === "untested" ? [] : await repeat(new RouteSetting({ service, target }, one, until));
     const inBoth = (sitesIn: typeof movedIn) => sitesIn(one).filter((site) => sitesIn(one.other).includes(site));

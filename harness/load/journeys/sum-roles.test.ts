@@ -1,5 +1,6 @@
 import { expect, test } from "vitest";
-import { row } from "../../dev/testing/trial-sketch.ts";
+import { group, row } from "../../dev/testing/trial-sketch.ts";
+import { NO_EVIDENCE } from "../../model/run/role-evidence.ts";
 import type { RouteFacts } from "../../model/run/route-facts.ts";
 import type { StateChange } from "../../model/run/state-changes.ts";
 import type { JourneyStep } from "./journey.ts";
@@ -7,16 +8,15 @@ import { SumRoles } from "./sum-roles.ts";
 import { summedColumns } from "./summed-columns.ts";
 import { addTable, type Site } from "./sums.ts";
 
-const EVIDENCE = { holdsKey: [], keyRecords: [], polled: [], transient: [], caches: [], numbers: {} };
 const ORDER = row("orders", { price: "40", status: "paid", receipt: "sent" });
 
 /** Returns how a load judges an extra `usual` row, on a keyed route that writes an order and one such row. */
 function resultOf(usual: StateChange, more: Partial<RouteFacts> = {}, cells = {}, isDisturbed = false) {
   const route = "POST /orders";
-  const facts = { route, onceBy: { [route]: "header" }, varying: {}, unread: [], faultMay: {}, evidence: EVIDENCE };
+  const { facts } = group({}, { route, onceBy: { [route]: "header" }, evidence: NO_EVIDENCE });
   const extra = { ...usual, cells: { ...usual.cells, ...cells } };
   const evidence = {
-    facts: { ...facts, ...more },
+    facts: { ...facts, repeat: undefined, ...more },
     changes: [...new Set([ORDER, usual])],
     ofRepeat: [extra],
     moved: [],
@@ -41,7 +41,7 @@ test("an experiment or the snapshot gives a role under any name", () => {
   const snapshot = { name: "smoke.routes.yaml", logs: ["spur"] };
   expect(resultOf(spur)).toBe("failure");
   expect(resultOf(spur, { ofEachRequest: ["spur"] })).toBe("request logs");
-  expect(resultOf(spur, { evidence: { ...EVIDENCE, keyRecords: ["spur"] } })).toBe("records of keys");
+  expect(resultOf(spur, { evidence: { ...NO_EVIDENCE, keyRecords: ["spur"] } })).toBe("records of keys");
   expect(resultOf(spur, { snapshot, onceBy: {} })).toBe("logs");
   expect(resultOf(spur, { snapshot })).toBe("failure");
 });

@@ -7,7 +7,7 @@ import { temporaryFiles } from "../../dev/testing/temporary-files.ts";
 import { Journal } from "../../history/journal.ts";
 import { readHistory } from "../../history/read-history.ts";
 import { strict } from "../../model/contracts/strict.ts";
-import type { Effect, RunFacts } from "../../model/run/event.ts";
+import { type Effect, HISTORY_FORMAT, type RunFacts } from "../../model/run/event.ts";
 import { LOAD_SCENARIO } from "../../model/run/scenario.ts";
 import type { Outcome } from "../../model/target/operation.ts";
 import { targetSchema } from "../../model/target/target.ts";
@@ -138,7 +138,7 @@ async function writeWindow(path: string, run: RunFacts, serve: (number: number) 
   await using journal = new Journal(path);
   const [plain, template] = [new PlainLines(journal), templateFor(run)];
   const scenario = { type: "scenario", id: LOAD_SCENARIO } as const;
-  journal.record({ type: "run", format: 1, at: 0, run });
+  journal.record({ type: "run", format: HISTORY_FORMAT, at: 0, run });
   journal.record({ ...scenario, at: 0, state: "started", title: "Load", requirement: "", exercises: [] });
   const effects: Effect[] = [];
   let at = 0;

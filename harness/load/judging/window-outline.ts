@@ -2,7 +2,7 @@
 import { parseJson } from "../../core/json.ts";
 import { AttemptTemplates } from "../../history/attempt-templates.ts";
 import { linesOf, textOf } from "../../history/lines.ts";
-import type { Event, GroundTruthReading, RunFacts } from "../../model/run/event.ts";
+import { type Event, type GroundTruthReading, HISTORY_FORMAT, type RunFacts } from "../../model/run/event.ts";
 import type { PlainEvent } from "../../model/run/plain-attempt.ts";
 import type { Attempt, Micros, Outcome } from "../../model/target/operation.ts";
 
@@ -26,13 +26,13 @@ export interface WindowOutline {
 
 /**
  * Returns null if the window has anything besides finished requests and a reading: a fault, a job, a retry after the
- * load, or a damaged line.
+ * load, or a damaged line. It also returns null for another format, which only `readHistory` can upgrade.
  */
 export function outlineOf(path: string): WindowOutline | null {
   const outline = new OutlineBuilder();
   for (const line of linesOf(path)) {
     const event = parseJson(textOf(line)) as Event | null | undefined;
-    if (!event || !outline.add(event)) return null;
+    if (!event || (event.type === "run" && event.format !== HISTORY_FORMAT) || !outline.add(event)) return null;
   }
   return outline.build();
 }

@@ -49,7 +49,7 @@ const counts = z.strictObject({
   latencyMicros: percentiles.nullable(),
   /** The latencies in microseconds, as a compressed HdrHistogram (V2) in base64. */
   histogram: z.string(),
-  /** The requests that succeeded, with replays. Left out if there was none, and by older releases. */
+  /** The requests that succeeded, with replays. Left out if there was none, or if they were not recorded. */
   successes: latencies.optional(),
   /** The same for all others: shed requests, timeouts, errors, conflicts, and refused mismatches. */
   refusals: latencies.optional(),
@@ -85,9 +85,7 @@ const step = figures.extend({
   keepsUp: z.boolean(),
   /** The service kept up, and met the limits for latency and errors. */
   isHeld: z.boolean(),
-  /**
-   * The first limit that the step missed, such as `p99 < 1s`. Absent if it missed none, and in files of older releases.
-   */
+  /** The first limit that the step missed, such as `p99 < 1s`. Absent if it missed none, or if that was not recorded. */
   missed: z.string().optional(),
   /** How late the generator started operations, at p99. */
   lateMicros: z.number(),
@@ -117,7 +115,7 @@ const disruption = z.strictObject({
 const violation = z.strictObject({
   invariant: z.string(),
   statement: z.string(),
-  /** The kind of the example violation. Absent in files of older releases. */
+  /** The kind of the example violation. Absent if it was not recorded. */
   kind: z.enum(VIOLATION_KINDS).optional(),
   harm: z.enum(HARM_IDS).optional(),
   /** The rule of the target file that was broken. `count` is then the number of its rows. */
@@ -163,19 +161,19 @@ const judged = z.strictObject({
   gaps: z.array(z.string()),
 });
 
+/** A change that a stored file does not fit needs a new number, and a step in `upgrade.ts`. */
+export const LOAD_FORMAT = 2;
+
 export const loadSchema = z.strictObject({
-  format: z.literal(1),
+  format: z.literal(LOAD_FORMAT),
   /** `missed`: no harm, but a threshold was missed or the service did not recover. */
   result: z.enum(["pass", "fail", "inconclusive", "missed"]),
   /** The result in two sentences: the rate, and the harm. */
   headline: z.tuple([z.string(), z.string()]),
   /** The reasons why the result is not `pass`. */
   reasons: z.array(z.string()),
-  /**
-   * Set if the load generator or a missing shard limited the figures, so they do not show the service's capacity.
-   * Absent in files of older releases.
-   */
-  limitedBy: z.enum(["generator", "missing-shard"]).nullable().optional(),
+  /** Set if the load generator or a missing shard limited the figures, so they do not show the service's capacity. */
+  limitedBy: z.enum(["generator", "missing-shard"]).nullable(),
   /** What was not checked, and other facts that do not change the result. */
   notes: z.array(z.string()),
   /** Notes that do not limit the result. The terminal prints them only with `--verbose`. */
@@ -223,19 +221,16 @@ export const loadSchema = z.strictObject({
   stillDown: z.string().nullable(),
   /** Why the generator itself could not send requests, such as too many open files. Null if it had no such error. */
   generatorFailure: z.string().nullable(),
-  /** The CPU share of processes that the load did not start, from 0 to 1. Absent in files of older releases. */
+  /** The CPU share of processes that the load did not start, from 0 to 1. Absent if it was not recorded. */
   otherWork: z.number().optional(),
   judged,
-  /** Where the load looked for effects. Absent in files of older releases. */
+  /** Where the load looked for effects. Absent if it was not recorded. */
   watched: watchedSchema.optional(),
   /** Warnings and open questions. They do not change the result until the target file says how to treat them. */
   weakEvidence: z.array(warningSchema).optional(),
   /** The database cost of watching tables: the number of changed rows read, and the time spent reading them. */
   watching: z.strictObject({ changes: z.int(), readMs: z.number() }).optional(),
-  /**
-   * The self-check: whether this load would detect an artificial defect. Absent after a violation, and in files of
-   * older releases.
-   */
+  /** The self-check: whether this load would detect an artificial defect. Absent if it did not run, as after a violation. */
   proof: proofSchema.optional(),
   /** The requests sent to the service, and the objects created there. Set only with `--url` or `--rate-limit`. */
   spent: spendingSchema.optional(),

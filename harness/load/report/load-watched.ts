@@ -57,7 +57,7 @@ export function placesOf({ tables: all, dependencies, queries }: Watched): reado
   ];
 }
 
-/** The lines below the headline that say what the load watched. Empty for a report of an older release. */
+/** The lines below the headline that say what the load watched. Empty if that was not recorded. */
 export function watchedLines({ watched, watching }: LoadReport): readonly string[] {
   if (watched === undefined) return [];
   const places = namedPlaces(watched);

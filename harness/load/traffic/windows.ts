@@ -5,7 +5,7 @@
 import { mkdirSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { Journal } from "../../history/journal.ts";
-import type { Event, RunFacts } from "../../model/run/event.ts";
+import { type Event, HISTORY_FORMAT, type RunFacts } from "../../model/run/event.ts";
 import { LOAD_SCENARIO } from "../../model/run/scenario.ts";
 import type { Micros } from "../../model/target/operation.ts";
 import type { Stage } from "../../operations/run/stage.ts";
@@ -109,7 +109,7 @@ export class Windows {
     const path = join(this.#directory, historyOfWindow(number));
     mkdirSync(dirname(path), { recursive: true });
     const journal = new Journal(path);
-    journal.record({ type: "run", format: 1, at: now, run: this.#facts });
+    journal.record({ type: "run", format: HISTORY_FORMAT, at: now, run: this.#facts });
     journal.record({
       type: "scenario",
       at: now,

@@ -113,8 +113,10 @@ export interface Round {
   readonly end: RoundEnd | null;
 }
 
+export const CLIENT_HISTORY_FORMAT = 1;
+
 export type ClientEvent = { readonly at: Micros } & (
-  | { readonly type: "client-run"; readonly format: 1; readonly run: ClientFacts }
+  | { readonly type: "client-run"; readonly format: typeof CLIENT_HISTORY_FORMAT; readonly run: ClientFacts }
   | { readonly type: "round"; readonly scenario: string }
   | { readonly type: "request"; readonly request: ClientRequest }
   | { readonly type: "round-ended"; readonly end: RoundEnd; readonly requests: number }

@@ -14,9 +14,7 @@ interface Groups {
 
 type Documented = Groups & AtLeast<Omit<Contract, keyof Groups>, "id" | "title" | "source" | "asOf">;
 
-/**
- * Fills in the defaults of a contract. Do not reorder the fields, because old reports contain a hash of the contract.
- */
+/** Fills in the defaults of a contract. */
 export function profile(documented: Documented): Contract {
   const { id, title, source, asOf, key, scope, replay, inFlight, stored, ...promises } = documented;
   const { placement, ...keyPromises } = key;

@@ -3,7 +3,6 @@
 import { counted } from "../../core/counted.ts";
 import type { RunHistory } from "../run/history.ts";
 import type { Result } from "../run/invariant.ts";
-import { olderSkipExplores } from "../run/older-files.ts";
 
 export function incompleteReasons(history: RunHistory, scenarios: readonly { readonly result: Result }[]): string[] {
   const reasons: string[] = [];
@@ -26,8 +25,7 @@ export function incompleteReasons(history: RunHistory, scenarios: readonly { rea
  * are checked after the merge.
  */
 function unexploredReasons({ run, scenarios }: RunHistory): readonly string[] {
-  const explores = run?.explores ?? scenarios.some(({ scenario }) => olderSkipExplores(scenario.skipped));
-  if (!explores || run?.shard !== undefined || scenarios.some(({ interleavings }) => interleavings.length > 0))
+  if (!run?.explores || run.shard !== undefined || scenarios.some(({ interleavings }) => interleavings.length > 0))
     return [];
   const why = scenarios.find(({ scenario }) => scenario.skipped !== null)?.scenario.skipped;
   return [`no interleaving was run${why ? `: ${why}` : ""}`];

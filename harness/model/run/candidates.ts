@@ -15,7 +15,7 @@ export interface Candidate {
   /** Describes the trial or experiment. The id stays the same between runs of the same test and service. */
   readonly id: string;
   readonly state: (typeof CANDIDATE_STATES)[number];
-  /** The id of the `CandidateRule` that makes this trial unnecessary. Absent in older histories. */
+  /** The id of the `CandidateRule` that makes this trial unnecessary. */
   readonly rule?: string | undefined;
   /** Why the candidate is untested, or why `rule` makes it unnecessary. */
   readonly reason?: string | undefined;

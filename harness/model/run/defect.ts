@@ -12,7 +12,7 @@ export const defectSchema = z.strictObject({
    * trial.
    */
   place: z.string().optional(),
-  /** Journeys only: the trial's name, and in `wrong` how its result is wrong. Absent for older histories and files. */
+  /** Journeys only: the trial's name, and in `wrong` how its result is wrong. Absent if not recorded. */
   trial: z.string().optional(),
   wrong: z.string().optional(),
   /** For a promise that a journey's route breaks: how the response differs. */

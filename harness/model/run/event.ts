@@ -21,7 +21,7 @@ import type { RuleReading } from "./owner-rules.ts";
 import type { PlainEvent, TemplateEvent } from "./plain-attempt.ts";
 import type { PlainWrite } from "./plain-write.ts";
 import type { RecoveryCheck } from "./recovery.ts";
-import type { StoredGroup } from "./related.ts";
+import type { RelatedGroup } from "./related.ts";
 import type { Remedy } from "./repeat.ts";
 import type { ReplaySettings } from "./replay-settings.ts";
 import type { RouteDeal } from "./route-deal.ts";
@@ -45,20 +45,16 @@ export interface RunFacts {
   readonly target: string;
   /** The command line that repeats this run. */
   readonly command: string;
-  /**
-   * The settings that `replay` needs. Absent in older histories, and if the run was not started from the command line.
-   */
+  /** The settings that `again` needs. Absent if the run was not started from the command line. */
   readonly recipe?: ReplaySettings;
   /** Set only if the run used `--shard`. */
   readonly shard?: ShardStart;
-  /** The run comes from `explore`, which passes only if it ran interleavings. Absent in older histories. */
+  /** The run comes from `explore`, which passes only if it ran interleavings. */
   readonly explores?: true;
   /** The command that continues the run. Absent if it saves no progress. */
   readonly resume?: string;
   readonly urls: readonly string[];
-  /**
-   * The service keeps running at `urls` after the run, because Idemproof did not start it. Absent in older histories.
-   */
+  /** The service keeps running at `urls` after the run, because Idemproof did not start it. */
   readonly outlivesRun?: true;
   readonly callers: readonly string[];
   /** The header names of each user, for the curl commands in reports. The values are secret, so they are not stored. */
@@ -87,11 +83,11 @@ export interface RunFacts {
   readonly isReceiver?: true;
   /** The run tests only groups of related messages. */
   readonly isRelated?: true;
-  /** The kinds of the run's groups of related messages. Absent in older histories. */
+  /** The kinds of the run's groups of related messages. */
   readonly groupKinds?: readonly GroupKind[];
   /** Only for journeys: the target file names an idempotency contract, so routes with a key are checked against it. */
   readonly checksContract?: true;
-  /** Set for a message receiver if no group in its target file has `inOrder`. Absent in older histories. */
+  /** Set for a message receiver if no group in its target file has `inOrder`. */
   readonly lacksOrder?: true;
   /** The names of a receiver's deliveries that belong to no group, if there are several. */
   readonly unrelated?: readonly string[];
@@ -147,9 +143,7 @@ export interface EndpointFacts {
   readonly slowMs: number | null;
   /** A setup step gives each operation its own resource, so requests differ in more than their marker and key. */
   readonly hasSetup?: true;
-  /**
-   * How long the receiver must accept a signature. Absent if the signature has no timestamp, and in older histories.
-   */
+  /** How long the receiver must accept a signature. Absent if the signature has no timestamp. */
   readonly signatureValidMs?: number;
   /** The contract of a message delivery. Set only in a load test that mixes deliveries with operations. */
   readonly deliveryContract?: Contract;
@@ -263,8 +257,8 @@ export type Ending = "done" | "interrupted" | "target-lost" | "failed";
  */
 export type StageName = "calm" | `faulty-${number}`;
 
-/** The format of the events below. */
-export const HISTORY_FORMAT = 1;
+/** The format of the events below. A change to them needs a new number, and a step in `history/upgrade/`. */
+export const HISTORY_FORMAT = 2;
 
 export type Event =
   | { readonly type: "run"; readonly format: typeof HISTORY_FORMAT; readonly at: Micros; readonly run: RunFacts }
@@ -285,13 +279,17 @@ export type Event =
       readonly type: "scenario";
       readonly at: Micros;
       readonly id: string;
-      /**
-       * `repeated` means that the scenario runs again, possibly after an `ended` event. Earlier attempts still count.
-       */
-      readonly state: "finished" | "repeated";
-      /** Why the scenario is `repeated`, and what the run does about it. Absent in older histories. */
-      readonly reason?: string;
-      readonly remedy?: Remedy;
+      readonly state: "finished";
+    }
+  | {
+      /** The scenario runs again, possibly after an `ended` event. Earlier attempts still count. */
+      readonly type: "scenario";
+      readonly at: Micros;
+      readonly id: string;
+      readonly state: "repeated";
+      /** Why the scenario is repeated, and what the run does about it. */
+      readonly reason: string;
+      readonly remedy: Remedy;
     }
   | {
       readonly type: "scenario";
@@ -300,8 +298,8 @@ export type Event =
       readonly state: "skipped";
       readonly title: string;
       readonly reason: string;
-      /** The category of the skip. Absent in older histories. */
-      readonly kind?: SkipKind;
+      /** The category of the skip. */
+      readonly kind: SkipKind;
       /** The environment lacks something that the scenario needs. Left out if the scenario was skipped on purpose. */
       readonly isLacking?: boolean;
       /** The time budget ran out after the scenario had started. */
@@ -321,7 +319,7 @@ export type Event =
   | { readonly type: "job"; readonly at: Micros; readonly scenario: string; readonly job: Job }
   | { readonly type: "setup"; readonly at: Micros; readonly scenario: string; readonly setup: LoadSetup }
   | { readonly type: "follow-up"; readonly at: Micros; readonly scenario: string; readonly sent: SentFollowUp }
-  | { readonly type: "related"; readonly at: Micros; readonly scenario: string; readonly group: StoredGroup }
+  | { readonly type: "related"; readonly at: Micros; readonly scenario: string; readonly group: RelatedGroup }
   | { readonly type: "released"; readonly at: Micros; readonly receipt: RaceReceipt }
   | {
       readonly type: "unraced";
@@ -422,7 +420,7 @@ export type Event =
       readonly switches: number;
       /** Which request continued at each point where both could. */
       readonly sides: readonly Side[];
-      /** All steps of the interleaving, so that `replay` can repeat it. Older histories have only `sides`. */
+      /** All steps of the interleaving, so that `again` can repeat it. Absent if they were not recorded. */
       readonly moves?: readonly string[];
       /** The attempt ids of the two interleaved requests. */
       readonly attempts: readonly string[];

@@ -185,8 +185,8 @@ export interface History {
   /** Only in a load test: the markers of operations whose follow-up message failed and was sent again. */
   readonly resent?: ReadonlySet<string>;
   /**
-   * The keys that stayed blocked until their client gave up, by operation. Absent if there are none, in load tests, and
-   * in older histories.
+   * The keys that stayed blocked until their client gave up, by operation. Absent if there are none, and in load
+   * tests.
    */
   readonly blockedKeys?: ReadonlyMap<string, BlockedKey>;
   readonly faults: readonly FaultWindow[];
@@ -249,7 +249,7 @@ export interface RunHistory {
   readonly scripts?: readonly ScriptTry[];
   /** The source excerpts that the run's failures and questions point to. */
   readonly code?: readonly SourceExcerpt[] | undefined;
-  /** How a shard has divided the routes of each journey. Absent without shards, and in older histories. */
+  /** How a shard has divided the routes of each journey. Absent without shards. */
   readonly deals?: readonly RouteDeal[];
   /** The routes that `--since` has selected in each journey. It is absent without that option. */
   readonly selections?: readonly JourneySelection[];
@@ -259,6 +259,8 @@ export interface RunHistory {
    * The service's routes that write data. Present only if the run tests all routes of its journeys, and not a subset.
    */
   readonly routeList?: RouteList | undefined;
+  /** The routes that no test sends, if the history has only their names, and no `routeList`. */
+  readonly unreached?: readonly string[] | undefined;
   readonly durationMs: number;
   readonly attempts: number;
   /** How the run ended. `cut` means that the history is truncated. */

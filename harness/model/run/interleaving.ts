@@ -55,7 +55,7 @@ export interface EarlyStop<Reading = object> {
 interface ChosenInterleaving {
   readonly endpoint: string;
   readonly start: InterleavingStart;
-  /** All steps of the interleaving. Older histories have only `sides`. */
+  /** All steps of the interleaving. Without them, `sides` decides. */
   readonly moves?: readonly string[] | undefined;
   /** Which request continued at each point where both could. */
   readonly sides: readonly Side[];

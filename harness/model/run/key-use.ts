@@ -1,8 +1,7 @@
 /** Classifies how a trial reuses an idempotency key: with another payload, user, object, or route. */
-import { olderMemberFacts } from "./older-files.ts";
 import { plainPlaces } from "./plain-places.ts";
 import type { RelatedTrial } from "./related.ts";
-import type { RouteFacts } from "./route-facts.ts";
+import type { MemberFacts, RouteFacts } from "./route-facts.ts";
 import { formIn } from "./route-identity.ts";
 
 /** The suffix for the name of a copied request that differs only in its idempotency key. */
@@ -23,13 +22,21 @@ export function keyUseIn(
   const member = sent.findLast((one) => / (with another|as the user of|with the key of) /.test(one));
   if (kind !== "variation" || member === undefined || member.endsWith(NEW_KEY)) return undefined;
   if (formIn({ sent }) !== undefined) return undefined;
-  const { otherField: field } = facts.requests?.[member] ?? olderMemberFacts(member);
+  const { otherField: field } = facts.requests[member] ?? factsInName(member);
   if (field !== undefined) return { by: "payload", field };
   const [, owner] = member.split(" with the key of ");
   if (owner === undefined) return { by: "user" };
-  const { route } = olderMemberFacts(owner);
+  const { route } = factsInName(owner);
   if (route !== facts.route) return { by: "route", route };
   return { by: route.includes("/:id") ? "object" : "user" };
+}
+
+/** Parses a request name such as `admin: POST /orders #2 with a new key`, for a request that `requests` does not list. */
+export function factsInName(member: string): MemberFacts {
+  return {
+    route: member.replace(/^.*?(?=\b[A-Z]+ \/)/, "").replace(/ (#\d|with |as the user |for the same ).*/, ""),
+    otherField: / with another (.+)$/.exec(member)?.[1],
+  };
 }
 
 /** Shortens generated request names for display: "as the user of POST /login" becomes "from another user". */

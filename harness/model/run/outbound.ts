@@ -138,8 +138,8 @@ export interface Outbound {
   /** The markers of operations that may have made an unattributed call. */
   readonly uncertain: readonly string[];
   /**
-   * The number of operation markers sent to each endpoint, including those sent outside scenarios. Absent in older
-   * histories.
+   * The number of operation markers sent to each endpoint, including those sent outside scenarios. Absent if not
+   * recorded.
    */
   readonly markers?: Readonly<Record<string, number>>;
   /** The dependency routes that a fault-free operation calls, by endpoint. */
@@ -148,7 +148,7 @@ export interface Outbound {
   readonly called: readonly string[];
   /** Hosts that the proxy refused. */
   readonly refusedHosts: readonly string[];
-  /** The state of the background calls that follow responses. Absent in older histories. */
+  /** The state of the background calls that follow responses. Absent if not recorded. */
   readonly late?: LateReading;
   /** The state of the refunds. Absent if the target file has no request that fails by design. */
   readonly compensation?: CompensationReading;
@@ -183,7 +183,7 @@ export interface LateReading {
 export interface DependencyFacts {
   readonly honoursKeys: boolean;
   readonly atMostOnce: boolean;
-  /** The target file does not set `atMostOnce` for this dependency. Absent in older histories. */
+  /** The target file does not set `atMostOnce` for this dependency. */
   readonly isRepeatOpen?: true;
   /** How long a write stays invisible to searches. Absent if searches see it immediately. */
   readonly searchLagMs?: number;

@@ -65,7 +65,7 @@ export interface ConfirmedTrial extends RouteTrial {
   readonly trace?: Trace;
   /** All of the service's table writes go to one database, so a single transaction could cover them. */
   readonly hasOneDatabase?: boolean;
-  /** Absent for a trial with a fault, and in older histories. */
+  /** Absent for a trial with a fault, and if not recorded. */
   readonly script?: TrialScript | NoScript;
 }
 

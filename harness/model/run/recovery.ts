@@ -14,7 +14,7 @@ export interface RecoveryCheck {
   /** The replica's pools can hold at most this many connections that the scenario cut. */
   readonly deadConnections: number;
   /**
-   * How many of the first attempts were sent concurrently. The rest were sent one at a time. Absent in older histories.
+   * How many of the first attempts were sent concurrently. The rest were sent one at a time. Absent if not recorded.
    */
   readonly together?: number;
 }

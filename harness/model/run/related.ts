@@ -3,7 +3,7 @@
 import type { GroupKind } from "../target/related.ts";
 import type { FaultForm } from "./fault-form.ts";
 import type { Route } from "./outbound.ts";
-import type { RouteFacts, TrialEnd } from "./route-facts.ts";
+import type { TrialEnd } from "./route-facts.ts";
 import type { TableRules, WatchGaps } from "./writes.ts";
 
 /** The scenario that runs the groups of each kind. */
@@ -180,7 +180,7 @@ export interface RelatedGroup {
   readonly countedFields?: readonly string[];
   /** Sentences that describe what the run did not watch or did not send. */
   readonly omitted: readonly string[];
-  /** The writes that the watch may have missed, as in `TableReading`. */
+  /** The writes that the watch may have missed, as in `TableReading`. A route of a journey has no watch. */
   readonly gaps?: WatchGaps;
   /** The reasons why these trials cannot pass, as sentences. */
   readonly obstacles: readonly string[];
@@ -190,16 +190,6 @@ export interface RelatedGroup {
   readonly hasBackgroundWork?: boolean;
   /** `fuzz` added random trials to this group. */
   readonly hasRandomTrials?: true;
-}
-
-/**
- * A group in the format of the history file. stored-route.ts converts the routes of journeys to and from this format.
- */
-export interface StoredGroup extends RelatedGroup {
-  /** Present only for a route of a journey. */
-  readonly restored?: RouteFacts;
-  /** Causes a type error if a `RouteGroup` is stored without conversion. */
-  readonly facts?: never;
 }
 
 /** The members and trials of one flow (`story`). Its longest baseline gives the declared order of the members. */

@@ -13,7 +13,7 @@ import { loadLimitsSchema, sizingSchema, speedSchema } from "./load.ts";
 const source = z.discriminatedUnion("kind", [
   z.strictObject({
     kind: z.literal("file"),
-    /** The path as the user typed it, relative to the folder of the run. Null in earlier releases for the reference. */
+    /** The path as the user typed it, relative to the folder of the run. Null stands for the reference. */
     path: z.string().nullable(),
     rateLimit: z.string().optional(),
   }),
@@ -47,7 +47,6 @@ const source = z.discriminatedUnion("kind", [
   }),
 ]);
 
-/** Any new field must be optional, so that reports of earlier releases stay readable. */
 export const replaySettingsSchema = z.strictObject({
   source,
   /** A hash of the target's description. It detects changes, which would give different plans for the same seed. */

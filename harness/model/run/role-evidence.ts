@@ -14,25 +14,33 @@ export interface RoleEvidence {
   readonly transient: readonly string[];
   /** The tables that a request refills after they are emptied, without any other change in its result. */
   readonly caches: readonly string[];
-  /**
-   * The expiring Redis keys that act as rate limiters: they count even a refused, anonymous request. Absent in older
-   * histories.
-   */
-  readonly rateLimiters?: readonly string[];
+  /** The expiring Redis keys that act as rate limiters: they count even a refused, anonymous request. */
+  readonly rateLimiters: readonly string[];
   /**
    * The tables to which a repeat adds a row without an amount, while it skips its booking. `marked`: that row differs
    * from the first one, so the service knows that it is a repeat.
    */
   readonly repeatLogs?: RepeatLogs;
-  /** Absent if the route takes no row with `skip locked`, and in older histories. */
+  /** Absent if the route takes no row with `skip locked`. */
   readonly rowPools?: RowPools;
   /** Only an experiment shows the key of this route, and the owner has not said that it binds its payload. */
   readonly isKeyOnlyMeasured?: true;
-  /** The calls that have an address or a sentence, as a mail does. Absent in older histories. */
-  readonly messages?: readonly string[];
+  /** The calls that have an address or a sentence, as a mail does. */
+  readonly messages: readonly string[];
   /** What is known about each numeric column that the test writes, by `table.column`. */
   readonly numbers: Readonly<Record<string, NumberEvidence>>;
 }
+
+export const NO_EVIDENCE: RoleEvidence = {
+  holdsKey: [],
+  keyRecords: [],
+  polled: [],
+  transient: [],
+  caches: [],
+  rateLimiters: [],
+  messages: [],
+  numbers: {},
+};
 
 export type RepeatLogs = Readonly<Record<string, "marked" | "equal">>;
 
@@ -48,8 +56,8 @@ export interface NumberEvidence {
   readonly isKnownId?: true;
   /** The request fields whose value equals the stored number. */
   readonly fields?: readonly string[];
-  /** Some request books this number, or moves it by an amount. Absent in older histories. */
+  /** Some request books this number, or moves it by an amount. */
   readonly isAmount?: true;
-  /** Each new row continues the sum of an earlier row. Absent in older histories. */
+  /** Each new row continues the sum of an earlier row. */
   readonly isRunningSum?: true;
 }

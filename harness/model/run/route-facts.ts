@@ -17,6 +17,7 @@ import type { BypassedPolicies } from "./row-policies.ts";
 import type { CellGap, SituationId } from "./scorecard.ts";
 import type { StateChange, Varying } from "./state-changes.ts";
 import type { TrialIdentity } from "./trial-identity.ts";
+import type { UnrecordedFact } from "./unrecorded.ts";
 
 /**
  * Why a request must take effect only once:
@@ -59,16 +60,20 @@ export interface RouteFacts {
   readonly route: string;
   /** A second name by which the user's files may list the route, such as `POST /json` for `POST /json save`. */
   readonly alias?: string;
+  /** What the history lacks about this route. Read it with `isRecorded`. */
+  readonly notRecorded?: readonly UnrecordedFact[];
+  /** A second user of this route was sent with a copy of the first user's session. */
+  readonly hasCopiedSessions?: true;
   /** For each request name: why that request must take effect only once. The recorded request has the group's own name. */
   readonly onceBy: Readonly<Record<string, OnceBy>>;
-  /** The route and the changed field of each request, by name. Absent in older histories. */
-  readonly requests?: Readonly<Record<string, MemberFacts>>;
+  /** The route and the changed field of each request, by name. */
+  readonly requests: Readonly<Record<string, MemberFacts>>;
   /** The descriptions of the trials that never hit their breakpoint. */
   readonly missedTrials?: readonly string[];
-  /** Why cells in this route's row of the scorecard lack trials. Absent in older histories. */
-  readonly gaps?: readonly CellGap[];
+  /** Why cells in this route's row of the scorecard lack trials. */
+  readonly gaps: readonly CellGap[];
   /** The columns that the scorecard had during the run, so that adding a column does not change a stored verdict. */
-  readonly situations?: readonly SituationId[];
+  readonly situations: readonly SituationId[];
   /** The request seems to come from a scheduler, which sends it again even after a success. */
   readonly isScheduled?: true;
   /** The request has no input and no user, and writes about stored rows, as a scheduled task does. */
@@ -94,16 +99,16 @@ export interface RouteFacts {
   readonly isAccepted?: true;
   /**
    * The target file's setting `differentRequest` for this route: whether the service may treat a request with a changed
-   * field as a retry. `open` means that it is not set. Absent in older histories, which are judged as `runs`.
+   * field as a retry. `open` means that it is not set.
    */
-  readonly differentRequest?: "open" | "runs" | "refused" | "ignored";
+  readonly differentRequest: "open" | "runs" | "refused" | "ignored";
   /**
    * Set if the target file says, for example, `once per :id`. The request must then take effect once for each `:id`.
    */
   readonly scope?: Scope;
   /**
    * What sending the request twice does, if it was tested.
-   * Read it with `repeatOf`, because older histories call a server error `refused`. They also lack `firstStatus`.
+   * `refused` includes a server error, which `repeatOf` tells apart. `firstStatus` is absent if not recorded.
    */
   readonly repeat?: { readonly effect: RepeatEffect; readonly status: number; readonly firstStatus?: number };
   /** Set on a regression: a duplicate now runs again, but the saved snapshot lists this safe behaviour. */
@@ -123,8 +128,6 @@ export interface RouteFacts {
   readonly oldCells?: readonly SituationId[];
   /** With `--against`: an obstacle that the base has too. It does not block, but prevents a `✓`. Never stored. */
   readonly oldObstacle?: string;
-  /** The routes that the test never called. Only older histories have this, on the first route of a journey. */
-  readonly unreached?: readonly string[];
   /** The routes of an in-process test suite that got no trial. Stored only with the journey's first route. */
   readonly suiteGaps?: readonly RouteGap[];
   /**
@@ -155,26 +158,26 @@ export interface RouteFacts {
   readonly varying: Varying;
   /** For each other route: the extra tables and columns to ignore when a trial also sends a request to that route. */
   readonly varyingWith?: Readonly<Record<string, Varying>>;
-  /** The evidence on which tables are caches, locks, queues, or idempotency keys. Absent in older histories. */
-  readonly evidence?: RoleEvidence;
+  /** The evidence on which tables are caches, locks, queues, or idempotency keys. */
+  readonly evidence: RoleEvidence;
   /** The results of the contract checks. Set only for the route's first request with an idempotency key. */
   readonly key?: RouteKey;
   readonly keyLife?: KeyLife;
   /** Notes about behaviour that was observed, and that is allowed. */
   readonly remarks?: readonly string[];
-  /** The fields that make up the result of the request, the id of its main object first. Absent in older histories. */
-  readonly results?: readonly ResultField[];
-  /** The dependency routes that the target file lists as `optional` or `required`. Absent in older histories. */
-  readonly callRules?: Readonly<Record<"optional" | "required", readonly string[]>>;
+  /** The fields that make up the result of the request, the id of its main object first. */
+  readonly results: readonly ResultField[];
+  /** The dependency routes that the target file lists as `optional` or `required`. */
+  readonly callRules: Readonly<Record<"optional" | "required", readonly string[]>>;
   /** Which requests the service takes for the same operation. Absent if that was not measured. */
   readonly identity?: RouteIdentity;
   /** A field that is named like an idempotency key, although no experiment has shown that the service uses it. */
   readonly unusedKey?: string;
   /** A table in which a repeat without a key inserts its row again, and why that row seems to be unique. */
   readonly uniqueRow?: { readonly place: string; readonly because: string };
-  /** False if the request reads nothing and only inserts rows, so that no race can affect it. Absent in older histories. */
-  readonly mayRace?: boolean;
-  /** The pairs that the cell `races` needs. A later entry replaces an `open` one. Absent in older histories. */
+  /** False if the request reads nothing and only inserts rows, so that no race can affect it. */
+  readonly mayRace: boolean;
+  /** The pairs that the cell `races` needs. A later entry replaces an `open` one. Absent if they were not listed. */
   readonly pairs?: readonly PairResult[];
   /** The objects on which the request acts. Each of their routes has a copy, in which only its own steps are `failed` or `asked`. */
   readonly objects?: readonly ObjectStates[];
@@ -183,7 +186,7 @@ export interface RouteFacts {
    * does not save them.
    */
   readonly unfinishedObjects?: readonly ObjectStates[];
-  /** The journey's snapshot file, if any, and the tables that it lists as logs. Earlier releases wrote no `logs`. */
+  /** The journey's snapshot file, if any, and the tables that it lists as logs. `logs` is absent if it has no such line. */
   readonly snapshot?: { readonly name: string; readonly logs?: readonly string[] };
   /** Open questions only produce warnings, because the target file sets `tables.undecided: warn`. */
   readonly acceptsQuestions?: true;
@@ -191,8 +194,8 @@ export interface RouteFacts {
   readonly unread: readonly string[];
   /** The tables and columns that the service writes for any request, even for one that it refuses. */
   readonly ofEachRequest?: readonly string[];
-  /** The dependency routes that the handler calls before it touches any table that it changes. Absent in older histories. */
-  readonly firstCalls?: readonly string[];
+  /** The dependency routes that the handler calls before it touches any table that it changes. */
+  readonly firstCalls: readonly string[];
   /** For each dependency route without idempotency keys: whether a fault may `repeat` or `lose` a call there. */
   readonly faultMay: Readonly<Record<string, "repeat" | "lose">>;
   /** The dependencies with `atMostOnce: false`, at which a fault may repeat even a confirmed call. */
@@ -203,9 +206,9 @@ export interface RouteFacts {
   readonly queues?: readonly string[];
   /**
    * The dependency routes with neither `key` nor a preset in the target file, each with its `atMostOnce` setting.
-   * `isGuessed`: the file has only the mock that `init` guessed. Absent in older histories.
+   * `isGuessed`: the file has only the mock that `init` guessed.
    */
-  readonly keylessCalls?: Readonly<
+  readonly keylessCalls: Readonly<
     Record<string, { readonly atMostOnce?: boolean | undefined; readonly isGuessed?: boolean }>
   >;
 }
@@ -237,7 +240,7 @@ export interface ReadResponse {
   readonly ids?: Readonly<Record<string, string>>;
   /** Hashes of the amounts in a successful response, by field. Set only for a request with an idempotency key. */
   readonly amounts?: Readonly<Record<string, string>>;
-  /** How many responses of the trial had arrived when this request was sent. Older histories lack it and the fields below. */
+  /** How many responses of the trial had arrived when this request was sent. It and the fields below need `response-order`. */
   readonly follows?: number;
   readonly signal?: RefusalSignal;
   /** A hash of the body without its ids and numbers. */
@@ -268,13 +271,13 @@ export interface ResultField {
 }
 
 export interface TrialEnd {
-  /** The trial's stable name and family. Absent for a baseline, and in older histories. */
+  /** The trial's stable name and family. Absent for a baseline, and if not recorded. */
   readonly identity?: TrialIdentity;
-  /** The trial's column in the scorecard. Absent for a baseline, and in older histories. */
+  /** The trial's column in the scorecard. Absent for a baseline. */
   readonly situation?: SituationId;
-  /** The id of the scorecard entry (`Candidate`) that this trial tests. Absent in older histories. */
+  /** The id of the scorecard entry (`Candidate`) that this trial tests. Default: the trial's `words`. */
   readonly candidate?: string;
-  /** The starting state, for the `TrialId`. Unlike `story`, it never names a recording. Absent in older histories. */
+  /** The starting state, for the `TrialId`. Unlike `story`, it never names a recording. */
   readonly start?: string;
   /** The responses in the order of their arrival. */
   readonly responses: readonly ReadResponse[];
@@ -377,6 +380,8 @@ export interface TrialEnd {
   readonly isSecondPlay?: true;
   /** The trial looked wrong, but was not rerun because a similar trial had already failed. */
   readonly isUnconfirmed?: true;
+  /** The trial is unconfirmed, because the run did not rerun a trial for a difference that may be bookkeeping. */
+  readonly lacksConfirmation?: true;
   /** The trial looked wrong only because it ended too early, or because a delayed write of another trial arrived. */
   readonly isExplained?: true;
   /** For an intermittent failure: how many runs of the trial failed, out of how many. */

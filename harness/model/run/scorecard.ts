@@ -46,7 +46,7 @@ export interface ScoreCell {
   readonly trials: CellTrial[];
   /**
    * The trials that this cell needs, each with its result. They decide the cell's `state`. Absent for the `operations`
-   * of a target file, and in older reports.
+   * of a target file, and if not recorded.
    */
   readonly candidates?: Candidate[] | undefined;
   /** If the run ended early: about how many trials its list still has. */
@@ -65,12 +65,12 @@ export interface CellGap {
    * The state of the candidate:
    * - `implied`, `impossible`: a rule makes its trial unnecessary.
    * - `listed`: it is untested, unless a trial or another entry has its id.
-   * - `limit`: it is untested, and the run can still pass. Older histories call some of these `partial`.
+   * - `limit`: it is untested, and the run can still pass.
    * - `undecided`: it is untested, and the run cannot pass.
    */
-  readonly kind: "implied" | "impossible" | "listed" | "partial" | "limit" | "undecided";
+  readonly kind: "implied" | "impossible" | "listed" | "limit" | "undecided";
   readonly reason: string;
-  /** The id of the `Candidate` (the needed trial) that was not played. Absent in older histories. */
+  /** The id of the `Candidate` (the needed trial) that was not played. Default: `trial`, or else `reason`. */
   readonly candidate?: string;
   readonly rule?: string;
   /** The only cause is that the snapshot no longer fits the test. */

@@ -13,10 +13,6 @@ export interface ScriptRequest {
   readonly takes?: Readonly<Record<string, ResponsePlace>>;
   /** How to make `{{signature0}}`, `{{signature1}}`, and so on. */
   readonly signatures?: readonly ScriptSignature[];
-  /** In histories of earlier releases: `takes`, with the fields as `responseFields` names them. */
-  readonly saves?: Readonly<Record<string, string>>;
-  /** In histories of earlier releases: how to make `{{signature}}`. */
-  readonly hmac?: ScriptSignature;
 }
 
 export interface ResponsePlace {

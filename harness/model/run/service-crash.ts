@@ -2,7 +2,10 @@
 import { z } from "zod";
 
 const crashSchema = z.strictObject({
-  exit: z.string().optional().describe("Such as `exit code 1`. Older histories have no exit, error, or log"),
+  exit: z
+    .string()
+    .optional()
+    .describe("Such as `exit code 1`. Left out, like the error and the log, if it was not recorded"),
   error: z.string().optional().describe("The last error that the process logged"),
   log: z.string().optional().describe("The log of the process, relative to the report folder"),
   line: z.int().optional().describe("The line of `error` in that log"),

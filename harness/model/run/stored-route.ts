@@ -1,18 +1,13 @@
-/**
- * Converts a route of a journey to and from the history file. The released format stores a route as an event of the type
- * `related`, with its facts under the key `restored`. All other code works with a `RouteGroup`.
- */
+/** The history stores a route of a journey as a group of related messages. */
 import type { Micros } from "../target/operation.ts";
 import type { Event } from "./event.ts";
-import type { RelatedGroup, StoredGroup } from "./related.ts";
+import type { RelatedGroup } from "./related.ts";
 import type { RouteGroup } from "./route-group.ts";
 
-export function routeEvent({ facts, ...group }: RouteGroup, scenario: string, at: Micros): Event {
-  return { type: "related", at, scenario, group: { ...group, restored: facts } };
+export function routeEvent(group: RouteGroup, scenario: string, at: Micros): Event {
+  return { type: "related", at, scenario, group };
 }
 
-/** Returns a stored route as a `RouteGroup`, and any other group unchanged. */
-export function groupFromStored(stored: StoredGroup): RelatedGroup | RouteGroup {
-  const { restored, ...group } = stored;
-  return restored === undefined ? stored : { ...group, facts: restored };
+export function groupFromStored(stored: RelatedGroup): RelatedGroup {
+  return stored;
 }

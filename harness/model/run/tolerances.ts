@@ -33,7 +33,7 @@ export const LATE_FAILURES_MIN = 4;
 /** A pool may keep a cut connection for this long. Ten minutes is a long idle timeout for a pool. */
 export const DEAD_CONNECTION_MS = 600_000;
 /**
- * The assumed number of connections per replica if no store proxy counted them, as in old histories. Default pools are
+ * The assumed number of connections per replica if no store proxy counted them. Default pools are
  * smaller.
  */
 export const UNCOUNTED_CONNECTIONS = 20;

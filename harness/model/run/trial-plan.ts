@@ -19,8 +19,8 @@ export interface TrialPlan {
   readonly kind: TrialKind;
   /** The trial's description, such as `return-page, then payment-succeeded`. */
   readonly words: string;
-  /** The description split into phrases, mostly one per step. Absent in older histories. */
-  readonly phrases?: readonly string[];
+  /** The description split into phrases, mostly one per step. */
+  readonly phrases: readonly string[];
   readonly steps: readonly ObjectStep[];
   /** Journeys only: the request whose `plainSteps` this baseline gives. */
   readonly tracedRequest?: string;

@@ -55,7 +55,7 @@ export function worded(phrases: readonly string[]): Pick<TrialPlan, "words" | "p
 }
 
 export function endingWith(plan: TrialPlan, ending: string): TrialPlan {
-  const { phrases = [plan.words] } = plan;
+  const { phrases } = plan;
   return { ...plan, ...worded(phrases.with(-1, `${phrases.at(-1)}${ending}`)) };
 }
 

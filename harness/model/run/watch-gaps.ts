@@ -1,16 +1,9 @@
 /** The gaps in watching the stores that can affect a verdict. `omitted` describes the same gaps in sentences. */
 
-import { olderWatchGaps } from "./older-files.ts";
 import { isListed, listItem, type UnreadWrite, type WatchGaps } from "./writes.ts";
 
-/** The fields that a table reading and a group of related messages share. */
-interface Watch {
-  readonly omitted: readonly string[];
-  readonly gaps?: WatchGaps;
-}
-
-export function gapsIn(watches: readonly Watch[]): Required<WatchGaps> {
-  const all = watches.map(({ gaps, omitted }) => gaps ?? olderWatchGaps(omitted));
+export function gapsIn(watches: readonly { readonly gaps?: WatchGaps }[]): Required<WatchGaps> {
+  const all = watches.flatMap(({ gaps }) => gaps ?? []);
   return {
     stores: [...new Set(all.flatMap(({ stores = [] }) => stores))],
     unread: all.flatMap(({ unread = [] }) => unread),

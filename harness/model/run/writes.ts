@@ -23,12 +23,9 @@ export interface Write {
   readonly commits: number;
   /** The number of inserted rows that were deleted again. Absent if it is zero. */
   readonly deleted?: number;
-  /**
-   * The sum of the numbers that the inserted rows copy from the request. Absent if they copy none, and in older
-   * histories.
-   */
+  /** The sum of the numbers that the inserted rows copy from the request. Absent if they copy none. */
   readonly amount?: number;
-  /** The number of later transactions that updated the inserted rows. Absent if it is zero, and in older histories. */
+  /** The number of later transactions that updated the inserted rows. Absent if it is zero. */
   readonly updates?: number;
   /** The rows expire, like Redis keys with a TTL. */
   readonly isTemporary?: true;
@@ -141,7 +138,7 @@ export interface TableReading {
    * The writes by operation. Operations with equal writes share an entry. Null if the change stream could not be read.
    */
   readonly written: readonly { readonly writes: readonly Write[]; readonly references: readonly string[] }[] | null;
-  /** The changes that are attributed to no operation. Absent in older histories. */
+  /** The changes that are attributed to no operation. Absent if they were not recorded. */
   readonly untied?: readonly Untied[];
   /**
    * Set if the reading covers one time window of a load test. It then omits unattributed changes, which are summed over
@@ -171,7 +168,7 @@ export interface TableReading {
   readonly busy?: readonly string[];
   /** Sentences that say what was not watched, and why. */
   readonly omitted: readonly string[];
-  /** Read this field with `gapsIn`, because older histories lack it. */
+  /** The writes that the watch may have missed. Absent if there are none. */
   readonly gaps?: WatchGaps;
   /** The files whose changes were recorded only in part, named in the format of `tables.ignore`. */
   readonly lost?: readonly string[];

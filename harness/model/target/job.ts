@@ -60,7 +60,7 @@ export interface Job extends JobSight {
   readonly path: string | null;
   /** The attempts whose responses referred to this job. */
   readonly attempts: readonly string[];
-  /** The time of the last poll, in microseconds. Absent in load tests and older histories. */
+  /** The time of the last poll, in microseconds. Absent if not recorded, as in load tests. */
   readonly askedUntil?: number;
 }
 

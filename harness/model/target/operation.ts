@@ -107,12 +107,9 @@ export interface Attempt {
   readonly forged: boolean;
   /** The client repeats the request until it gets a final response. */
   readonly persistent: boolean;
-  /**
-   * The index of the additional credential that the attempt used. Absent for the default credential, and in older
-   * histories.
-   */
+  /** The index of the additional credential that the attempt used. Absent for the default credential. */
   readonly credential?: number | undefined;
-  /** The age of the signature when the attempt was sent. Absent for a fresh signature, and in older histories. */
+  /** The age of the signature when the attempt was sent. Absent for a fresh signature. */
   readonly signedMsAgo?: number | undefined;
   readonly request: HttpRequest;
 }
@@ -137,7 +134,7 @@ export interface Body {
   readonly text: string;
   readonly bytes: number;
   readonly digest?: string;
-  /** Of long JSON: the whole document, with a hash for each long part. Left out by older releases. */
+  /** Of long JSON: the whole document, with a hash for each long part. */
   readonly outline?: string;
 }
 

@@ -65,7 +65,10 @@ test("a history that ends during a repeat does not use the ground truth from bef
     .attempt({}, 0, 10)
     .books([effect("op")])
     .events();
-  const history = historyOf([...events, { type: "scenario", at: 1e9, id: scenario, state: "repeated" }]);
+  const history = historyOf([
+    ...events,
+    { type: "scenario", at: 1e9, id: scenario, state: "repeated", reason: "missed", remedy: "run-again" },
+  ]);
   expect(history).toMatchObject({ ending: "cut", scenarios: [{ effects: { known: false } }] });
 });
 

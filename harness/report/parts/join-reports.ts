@@ -5,7 +5,6 @@ import { joinedComparison } from "../../model/run/base-comparison.ts";
 import { worstOf } from "../../model/run/invariant.ts";
 import { together } from "../../model/run/reconciliation.ts";
 import { joinedSelection } from "../../model/target/selection.ts";
-import { missesWrites } from "../older-report.ts";
 import { withFewQuestions } from "../remarks/few-questions.ts";
 import { sourcesOf } from "../remarks/sources.ts";
 import { omittedIn } from "../remarks/uncalled.ts";
@@ -154,7 +153,7 @@ function joinedWatched(reports: readonly Report[]): Report["watched"] {
     dependencies: union("dependencies"),
     queries: union("queries"),
     omitted: [...new Set(reports.flatMap((report) => omittedIn(report, reports)))],
-    missesWrites: reports.some(missesWrites),
+    missesWrites: reports.some(({ watched }) => watched?.missesWrites),
     rules: reports.find(({ watched }) => watched?.rules)?.watched?.rules,
     groups: reports.find(({ watched }) => watched?.groups)?.watched?.groups,
     ...(reports.every(({ watched }) => watched?.isReceiver) && { isReceiver: true }),

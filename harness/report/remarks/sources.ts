@@ -3,7 +3,7 @@ import type { Report } from "../report.ts";
 
 type Sources = Pick<NonNullable<Report["watched"]>, "tables" | "dependencies" | "queries">;
 
-/** Falls back to `books` for older reports, which have no `watched` field. */
+/** Falls back to `books` for a report without `watched`, such as that of a client. */
 export function sourcesOf({ books, watched }: Report): Sources {
   return (
     watched ?? {

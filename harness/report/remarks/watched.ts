@@ -79,7 +79,7 @@ export const incompleteRepair = z.strictObject({
 });
 
 const singleWarningSchema = z.strictObject({
-  /** The table or column in question. Left out for other warnings, and by older releases. */
+  /** The table or column in question. Left out for other warnings. */
   name: z.string().optional(),
   isAboutProvider: z.literal(true).optional().describe("It asks what a provider responds, or whether it honours keys"),
   changedRoute: z.string().optional().describe("It asks about this route, which differs from the snapshot"),

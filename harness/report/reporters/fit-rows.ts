@@ -39,7 +39,7 @@ export function fitRows(report: Report): readonly FitRow[] {
   if (fit === undefined) return [];
   const { best, ietf, neutral, anyway } = fit;
   const choose = choiceOf(report);
-  // Earlier releases assumed `strict`, so their reports also say how the service fares without any promise.
+  // If the run assumed promises, the report also says how the service fares without any.
   const isHarmOnly = partsOfContractId(fit.assumed.contract).profile === neutral.contract;
   const others = {
     label: "other defects",

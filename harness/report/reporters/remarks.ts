@@ -53,7 +53,7 @@ const SOURCES: readonly ((report: Report, whole: Report) => readonly Remark[])[]
 
 /**
  * Lists the trials that missed their fault. They are only details if the report has scorecard cells, whose footnotes
- * name the first such trial. Older reports have no cells.
+ * name the first such trial.
  */
 function missedRemarks({ watched, routes = [] }: Report): readonly Remark[] {
   const kind = routes.some(({ cells }) => cells) ? "detail" : "partial";

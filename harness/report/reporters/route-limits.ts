@@ -24,10 +24,10 @@ export function leftOutOfRoutes({
   );
   const except = asked.length > 0 ? `, except for the write to ${asked.join(", ")} that a question asks about` : "";
   const masked = [...new Set(routes.flatMap(({ notCompared = [] }) => notCompared))];
-  const older = [...new Set(routes.flatMap(({ olderSnapshot }) => olderSnapshot ?? []))];
-  const ofOlder = `${older.join(", ")} lists no logs, so whatever looks like one is still a note. Run with --update-routes, and review its \`logs\` line`;
+  const snapshots = [...new Set(routes.flatMap(({ snapshotWithoutLogs }) => snapshotWithoutLogs ?? []))];
+  const ofSnapshots = `${snapshots.join(", ")} lists no logs, so whatever looks like one is still a note. Run with --update-routes, and review its \`logs\` line`;
   return [
-    ...(older.length > 0 ? [ofOlder] : []),
+    ...(snapshots.length > 0 ? [ofSnapshots] : []),
     ...(roles.size > 0 ? [`not counted as effects: ${[...roles.values()].map(rolesInWords).join("; ")}${except}`] : []),
     ...(masked.length > 0 ? [`not compared, because they differ between equal requests: ${masked.join(", ")}`] : []),
   ];

@@ -13,10 +13,7 @@ import { routeListLines } from "./route-list-lines.ts";
 export interface RouteRow {
   readonly route: string;
   readonly state: Report["verdict"] | "known";
-  /**
-   * The symbol to show. It differs from `state` in older reports, where a route can pass although repeating it is
-   * unsafe.
-   */
+  /** The symbol to show. A route gets no tick if its repeat is unsafe, and no `?` if only known failures leave it open. */
   readonly mark: RouteRow["state"];
   /** `repeat` and `reason` combined in one line. */
   readonly text: string;
@@ -69,9 +66,7 @@ export function routeRows(report: Report): readonly RouteRow[] {
     return !isOpen && shared.length > 0 && shared.every((one) => !fresh.includes(one));
   };
   return (report.routes ?? []).map((one) => {
-    const { route, result, status = 0, notes = [], cells = [] } = one;
-    // Older reports record a server error as `refused`.
-    const repeat = one.repeat === "refused" && (status === 0 || status >= 500) ? "server-error" : one.repeat;
+    const { route, result, repeat, status = 0, notes = [], cells = [] } = one;
     const isUnsafe = repeat === "runs-again" || repeat === "server-error";
     // Prefers the route's new failure, so that a known one does not hide it.
     const reason = (result === "fail" && newProblemOf(route)) || one.reason;

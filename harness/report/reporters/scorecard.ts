@@ -50,12 +50,12 @@ export interface ShownCell extends Column {
   /** The footnote number, starting at 1. */
   readonly footnote: number | undefined;
   readonly trials: readonly CellTrial[];
-  /** The trials that this cell needs, each with its result. Absent for `operations`, and in older reports. */
+  /** The trials that this cell needs, each with its result. Absent for `operations`, and if not recorded. */
   readonly candidates: ScoreCell["candidates"];
 }
 
 export interface ScoreRow extends Pick<RouteRow, "route" | "mark" | "text" | "repeat"> {
-  /** Empty if no request was sent to the route, and in older reports. `text` is then shown instead. */
+  /** Empty if the route has no cells, as when it got no request. `text` is then shown instead. */
   readonly cells: readonly ShownCell[];
   /** The number of a footnote about the route, for information that no cell or headline gives. */
   readonly footnote?: number | undefined;
@@ -117,7 +117,7 @@ export function isSaidIn({ footnotes, rows }: Scorecard, text: string): boolean 
 }
 
 /**
- * Returns a line that says the scorecard is missing, as for a load test, an older report, or a run that ended early. A
+ * Returns a line that says the scorecard is missing, as for a load test, or a run that ended early. A
  * client run has no routes and gets no such line.
  */
 export function withoutScorecard({ routes, starts, attempts }: Report): readonly string[] {
@@ -125,9 +125,7 @@ export function withoutScorecard({ routes, starts, attempts }: Report): readonly
   return isLacking ? ["no scorecard: this report has no results by route, and no candidates"] : [];
 }
 
-/**
- * Selects the columns to show. Older reports have fewer columns, and actions without a key omit the columns about keys.
- */
+/** Selects the columns in which some route has a cell. Actions without a key omit the columns about keys. */
 function situationsIn(routes: readonly RouteRow[], report: Report): readonly SituationId[] {
   const hasKeys = !isKeylessRun(report) || isJourneyRun(report);
   const cells = routes.flatMap((one) => one.cells).filter(({ state }) => hasKeys || state !== "impossible");

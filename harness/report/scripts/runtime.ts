@@ -92,12 +92,11 @@ export function player(plan: ScriptPlan, urls: readonly string[], { fieldsOf, si
     if (++sent > plan.requestsMax) throw new Error(`stopped at the limit of ${plan.requestsMax} requests`);
     const fill = (text: string, encode: (value: string) => string = String) =>
       text.replace(/\{\{(\w*)\}\}/g, (_, name) => (name ? encode(values.get(name) ?? "") : "{{"));
-    const { method, path, headers, hmac, signatures = [], saves = {}, takes = {} } = request;
+    const { method, path, headers, signatures = [], takes = {} } = request;
     const isForm = headers["content-type"]?.includes("urlencoded");
     const body = fill(request.body ?? "", isForm ? encodeURIComponent : (one) => JSON.stringify(one).slice(1, -1));
     values.set("now", String(Math.floor(Date.now() / 1000)));
     for (const [at, one] of signatures.entries()) values.set(`signature${at}`, sign(one, fill(one.prefix) + body));
-    if (hmac) values.set("signature", sign(hmac, fill(hmac.prefix) + body));
     const url = `${urls[sent % urls.length]?.replace(/\/$/, "")}/${fill(path, encodeURIComponent).slice(1)}`;
     values.set("origin", new URL(url).origin);
     const filled = Object.fromEntries(Object.entries(headers).map(([name, value]) => [name, fill(value)]));
@@ -105,7 +104,6 @@ export function player(plan: ScriptPlan, urls: readonly string[], { fieldsOf, si
     const response = await fetch(url, { method, headers: filled, body: body || null, redirect: "manual", signal });
     const [{ status }, text] = [response, await response.text()];
     const fields = fieldsOf(text, ...["set-cookie", "location"].map((name) => response.headers.get(name) ?? ""));
-    for (const [name, field] of Object.entries(saves)) values.set(name, fields.get(field) ?? "");
     const [ok, isShed] = [status < 400 && !refusesInside(fields), [429, 502, 503, 504].includes(status)];
     const reply = { status, ok, isShed, text, fields, headers: response.headers };
     for (const [name, place] of Object.entries(takes)) values.set(name, valueIn(reply, place));

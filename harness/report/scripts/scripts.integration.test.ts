@@ -1,4 +1,5 @@
 /** Runs scripts in a bare Node.js process, against a wallet that has one defect or none. */
+
 import { execFile } from "node:child_process";
 import { randomUUID } from "node:crypto";
 import { once } from "node:events";
@@ -12,6 +13,7 @@ import { expect, test } from "vitest";
 import { selfSigned } from "../../dev/testing/certificate.ts";
 import { temporaryFiles } from "../../dev/testing/temporary-files.ts";
 import { SENDER_SECRETS, SENDERS } from "../../dev/testing/webhook-senders.ts";
+import { upgradedScript } from "../../history/upgrade/plans.ts";
 import { actionsOf, type Exchange } from "../../http/actions/recorded-actions.ts";
 import { ScriptValues } from "../../http/actions/script-values.ts";
 import {
@@ -223,7 +225,9 @@ test("the requests in a history of an earlier release still save and sign", asyn
   const hmac = { hash: "sha256", prefix: "", encoding: "hex" } as const;
   const setup = [{ method: "POST", path: "/", headers: {}, saves: { saved1: "cookie/sid" } }];
   const requests = [{ method: "POST", path: "/{{saved1}}", headers: { "x-signature": "sha256={{signature}}" }, hmac }];
-  await outputOf(server, { ...planOf([], []), setup, requests }, [], { SIGNING_SECRET: SENDER_SECRETS[0] });
+  await outputOf(server, upgradedScript({ ...planOf([], []), setup, requests }), [], {
+    SIGNING_SECRET: SENDER_SECRETS[0],
+  });
   expect(received[1]).toBe(`/7 ${SENDERS.GitHub("", "")["x-hub-signature-256"]}`);
 });
 

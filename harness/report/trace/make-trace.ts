@@ -45,7 +45,7 @@ export function traceOf(found: Case, diagnose: (found: Case) => Diagnosis): Repo
       ...cutOff(found, remarks, entries),
       ...untied(found, remarks, entries),
       ...(hasRedelivered ? ["The job stayed claimed, so Idemproof put it back into its queue, as a sweep would."] : []),
-      // Older histories record how much the stored times were aged, but not when.
+      // The ageing gets no row if its moment was not recorded.
       ...(agedMs && !ageings ? [`In this trial, ${ageingWords(agedMs)}.`] : []),
     ],
     ...(history.run.outlivesRun && {

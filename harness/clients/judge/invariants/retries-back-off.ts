@@ -44,7 +44,7 @@ export const retriesBackOff: ClientInvariant = {
         reason: `${counted(chains.length, "chain")} of retries cannot show whether the waits ${question}${wasBusy(short) ? ": the machine was busy" : ""}`,
       };
     }
-    // A history of an older release may end after fewer chains.
+    // With fewer chains, the run has not tried to settle the question.
     if (violations.length === 0 && pause === "open" && wasBusy(resets) && cuts.length >= PAUSE_CHAINS_MAX) {
       return {
         result: "inconclusive",

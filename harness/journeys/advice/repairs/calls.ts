@@ -52,7 +52,7 @@ export function unscopedProviderKey({ violation, deeds, group }: Seen): Repair |
 /** Detects a call that is repeated without a status lookup, at a provider that ignores idempotency keys. */
 export function blindRetry({ deeds, wrong, group }: Seen): Repair | undefined {
   const place = wrong.find(({ change, side }) => change.kind === "call" && side === "extra")?.change.place ?? "";
-  const { keylessCalls = {}, faultMay } = group.facts;
+  const { keylessCalls, faultMay } = group.facts;
   const calls = deeds.filter(isCall);
   const [first, second] = calls.filter((one) => isLasting(one) && isAt(one, [place]));
   if (!(place in keylessCalls && place in faultMay) || first === undefined || second === undefined) return undefined;

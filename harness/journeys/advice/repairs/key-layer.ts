@@ -7,7 +7,7 @@ import { quoted, type Repair, type Seen, type Statement, tablesOf } from "./seen
 
 /** The statements that look up or store the key. A row of the work that only carries the key is not among them. */
 export function keyStatementsOf(seen: Seen): readonly Statement[] {
-  const records = seen.group.facts.evidence?.keyRecords.map(baseNameOf) ?? [];
+  const records = seen.group.facts.evidence.keyRecords.map(baseNameOf);
   const isOfWork = (one: Statement): boolean => isSql(one) && isAt(one, seen.route.places);
   return seen.statements.filter((one) =>
     tablesOf(one).some((table) => records.includes(baseNameOf(table)) || (one.step.hasKey && !isOfWork(one))),

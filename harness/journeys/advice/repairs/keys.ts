@@ -142,7 +142,7 @@ export function endlessLock({ first, last, violation, trial, group }: Seen): Rep
     last.some(({ step }) => step.text === lock.step.text && (rowsOf(step) === 0 || step.hasFailed === true));
   const isEndless = (lock: Statement): boolean =>
     isSql(lock)
-      ? lock.step.writes.some((table) => group.facts.evidence?.transient.includes(table)) ||
+      ? lock.step.writes.some((table) => group.facts.evidence.transient.includes(table)) ||
         /^update .*\bset .*(lock|busy|processing|running|progress)/.test(lock.step.text)
       : /^(h?setnx|sadd) |^set (?!.* (EX|PX|EXAT|PXAT)\b).* NX\b/i.test(lock.step.text) &&
         !first.some((one) => /^p?expire/.test(one.step.text) && isChange(one));

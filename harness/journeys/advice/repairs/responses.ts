@@ -46,9 +46,7 @@ export function unknownAsDecline({ trial: { fault, end }, violation, deeds }: Se
 export function unstoredId({ violation, wrong, statements, group }: Seen): Repair | undefined {
   const tables = [
     ...wrong.flatMap((one) => (one.side === "other" && one.refersTo) || []),
-    ...(violation.kind === "response-without-its-effect" ? (group.facts.results ?? []) : []).flatMap(
-      ({ idIn }) => idIn ?? [],
-    ),
+    ...(violation.kind === "response-without-its-effect" ? group.facts.results : []).flatMap(({ idIn }) => idIn ?? []),
   ];
   const stored = statements.find((one) => isLasting(one) && isAt(one, tables));
   const meetsRow = (one: Statement): boolean =>

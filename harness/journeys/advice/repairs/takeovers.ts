@@ -8,7 +8,7 @@ import { quoted, type Repair, type Seen, type Statement } from "./seen.ts";
 
 /** Detects a request with a different payload that takes over the first request's unfinished idempotency key. */
 export function takeoverByOtherPayload(seen: Seen): Repair | undefined {
-  const { requests = {} } = seen.group.facts;
+  const { requests } = seen.group.facts;
   const takeover = takeoversIn(seen).find(({ makers }) =>
     makers.some(({ attempt }) => requests[attempt.endpoint]?.otherField),
   );

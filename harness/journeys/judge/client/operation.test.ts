@@ -149,7 +149,16 @@ test("the question about such a call offers both answers", () => {
 
 test("a payment with an unknown name may be undone too", () => {
   const [debit, storno] = [charge("POST /einzug at bank"), charge("POST /storno at bank")];
-  const evidence = { holdsKey: [], keyRecords: [], polled: [], transient: [], caches: [], numbers: {}, messages: [] };
+  const evidence = {
+    holdsKey: [],
+    keyRecords: [],
+    polled: [],
+    transient: [],
+    caches: [],
+    numbers: {},
+    rateLimiters: [],
+    messages: [],
+  };
   const leaving = (...changes: StateChange[]) =>
     verdictOf([no(402), no(402)], { trial: FAULT, once: [payment(), debit], changes, facts: { evidence } });
   expect(leaving(debit, storno)).toBe("question");

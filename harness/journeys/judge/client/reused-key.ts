@@ -15,7 +15,7 @@ import type { RouteGroup, RouteTrial } from "../../../model/run/route-group.ts";
  * differs from the route's usual responses, both to first requests and to their repeats.
  */
 export function mayRefuseInside(group: RouteGroup, trial: RouteTrial): boolean {
-  const [{ differentRequest = "runs" }, last] = [group.facts, trial.end.responses.at(-1)];
+  const [{ differentRequest }, last] = [group.facts, trial.end.responses.at(-1)];
   const isOfOwnUser = (keyUseIn(group, trial)?.by ?? "user") !== "user";
   if (differentRequest === "runs" || !isOfOwnUser || last?.wording === undefined || last.isEmpty) return false;
   return usualResponses(group, trial, last).every(({ wording }) => wording !== last.wording);

@@ -3,6 +3,7 @@
 import type { ReadResponse, ResultField } from "../../../model/run/route-facts.ts";
 import type { RouteGroup } from "../../../model/run/route-group.ts";
 import { byNearness } from "../../../model/run/trace-ids.ts";
+import { isRecorded } from "../../../model/run/unrecorded.ts";
 import type { Anomaly } from "../anomaly.ts";
 import { cleanOf } from "../right-ends.ts";
 import { isDisturbed } from "../signs.ts";
@@ -19,9 +20,9 @@ export function misledClientIn(comparison: Comparison, isRefused = false): Anoma
     const onceBy = group.facts.onceBy[member];
     // The sender of an event reads no result, and retries after any refusal.
     if (onceBy === undefined || onceBy === "event") continue;
-    const view = group.facts.results
+    const view = isRecorded(group.facts, "response-order")
       ? viewOf(comparison, member, members.size, isRefused)
-      : olderViewOf(comparison, member);
+      : unorderedViewOf(comparison, member);
     const finding = view && misleadingResponseIn(view);
     if (finding) return finding;
   }
@@ -38,7 +39,7 @@ function viewOf(
   const { name, facts } = group;
   const { end } = trial;
   const own = (all: readonly ReadResponse[] = []) => all.filter((one) => one.member === member);
-  const isOwnRoute = (facts.requests?.[member]?.route ?? facts.route) === facts.route;
+  const isOwnRoute = (facts.requests[member]?.route ?? facts.route) === facts.route;
   const twice = isOwnRoute ? cleanOf(group, [name, name]) : cleanOf(group, [member, member], trial.story);
   const [first, repeat] = twice?.end.responses ?? [];
   if (first?.reading !== "success") return undefined;
@@ -58,7 +59,7 @@ function viewOf(
   return {
     attempts,
     usual: [first, repeat],
-    results: isOwnRoute ? (facts.results ?? []) : steadyIdsOf(first, repeat),
+    results: isOwnRoute ? facts.results : steadyIdsOf(first, repeat),
     hasKey:
       facts.onceBy[member] === "header" ||
       (isOwnRoute &&
@@ -79,7 +80,7 @@ function hasFailedRepeat(
 ): boolean {
   const confirmed = trials.filter(({ end }) => end.isSecondPlay && end.identity?.family === "repeat");
   if (facts.repeat?.effect === "runs-again") return confirmed.length > 0;
-  const field = facts.results?.[0]?.field ?? "";
+  const field = facts.results[0]?.field ?? "";
   const differs = (one?: ReadResponse, other?: ReadResponse): boolean =>
     new Set([one?.ids?.[field], other?.ids?.[field]].filter(Boolean)).size > 1;
   return differs(first, repeat) && confirmed.some(({ end }) => differs(end.responses[0], end.responses[1]));
@@ -91,8 +92,8 @@ function steadyIdsOf({ ids = {} }: ReadResponse, repeat: ReadResponse | undefine
   return fields.sort(byNearness).map((field) => ({ field }));
 }
 
-/** Earlier releases stored no order of the responses, and confirmed only different ids in the successes of one request. */
-function olderViewOf({ group, trial }: Comparison, member: string): ClientView | undefined {
+/** Without the order of the responses, only different ids in the successes of one request can show a failure. */
+function unorderedViewOf({ group, trial }: Comparison, member: string): ClientView | undefined {
   if (member !== group.name || trial.kind === "variation") return undefined;
   const [first, repeat] = cleanOf(group, [member, member])?.end.responses ?? [];
   return {

@@ -18,14 +18,11 @@ export function isInstaller({ group }: Comparison): boolean {
   return INSTALLER.test(route) && repeat?.effect !== "runs-again" && makesAccount(group);
 }
 
-/**
- * Detects a false race in old histories.
- * Earlier releases sent a second sign-up with an outdated session, so its refusal in the baseline proves no limit.
- */
+/** Detects a false race: the second sign-up had an outdated session, so its refusal in the baseline proves no limit. */
 export function hasCopiedSession({ group, trial, clean }: Comparison): boolean {
   const isRefused = clean.end.responses.some(({ status }) => BAD_SESSION_STATUSES.includes(status));
   const isCopy = trial.kind === "interleaving" && new Set(trial.sent).size > 1;
-  return group.facts.evidence === undefined && isCopy && isRefused && makesAccount(group);
+  return group.facts.hasCopiedSessions === true && isCopy && isRefused && makesAccount(group);
 }
 
 function makesAccount(group: RouteGroup): boolean {

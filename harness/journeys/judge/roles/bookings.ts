@@ -19,7 +19,7 @@ export function bookingsIn(group: RouteGroup, changes: readonly StateChange[]): 
     return movesAmount(group, one) && hasAmount;
   };
   const bookings = differencesBetween(changes, [], group.facts.varying).filter(isBooking);
-  const { numbers = {} } = group.facts.evidence ?? {};
+  const { numbers } = group.facts.evidence;
   const sizeOf = (cell: string | null | undefined): number => Math.abs(Number(cell));
   const sums = runningSumsIn(changes);
   return byHarm(group, bookings).map(({ change, column }) => {

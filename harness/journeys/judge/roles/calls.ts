@@ -2,11 +2,11 @@
  * Classifies outgoing calls.
  * A call is an effect, unless it looks like a verification or an error report, in which case the user is asked.
  */
-import { firstCallsIn } from "../../../model/run/first-calls.ts";
-import { routeAt, siteOf } from "../../../model/run/outbound.ts";
-import type { ConfirmedTrial } from "../../../model/run/recipe.ts";
+
+import { routeAt } from "../../../model/run/outbound.ts";
 import type { RouteGroup } from "../../../model/run/route-group.ts";
 import type { StateChange, StateDifference } from "../../../model/run/state-changes.ts";
+import { isRecorded } from "../../../model/run/unrecorded.ts";
 import { isListedIn } from "../differences.ts";
 import { writesOfRepeat, writesOnce } from "../right-ends.ts";
 import { amountOfCall, hasClearQuantity, likelyAmountOfCall } from "./quantities.ts";
@@ -35,7 +35,7 @@ export function doubtAboutCall(group: RouteGroup, difference: StateDifference): 
   // A webhook handler may send the whole event back for verification, so an amount in the call does not rule that out.
   const mayBeCheck = !hasAmount || group.facts.onceBy[group.name] === "event";
   const isOfRepeat = writesOfRepeat(group).some((one) => one.change.place === change.place);
-  return mayBeCheck && isOfRepeat && firstCallsOf(group).includes(change.place)
+  return mayBeCheck && isOfRepeat && group.facts.firstCalls.includes(change.place)
     ? "the call comes before the request reads its data, so it may be a verification"
     : undefined;
 }
@@ -67,12 +67,12 @@ export function isPayment(group: RouteGroup, difference: StateDifference): boole
 
 /**
  * Whether a call may be a payment under any name: it has an amount and is no message, and the owner has not made it
- * `optional`. Older histories do not show which calls are messages.
+ * `optional`.
  */
 export function mayBePayment(group: RouteGroup, { change }: StateDifference): boolean {
   const { evidence, callRules } = group.facts;
-  if (change.kind !== "call" || evidence?.messages === undefined) return false;
-  const isCleared = [...evidence.messages, ...(callRules?.optional ?? [])].includes(change.place);
+  if (change.kind !== "call" || !isRecorded(group.facts, "messages")) return false;
+  const isCleared = [...evidence.messages, ...callRules.optional].includes(change.place);
   return !isCleared && likelyAmountOfCall(group, change) !== undefined;
 }
 
@@ -88,18 +88,4 @@ function recipientOf({ cells }: StateChange): string {
   return Object.entries(cells)
     .flatMap(([field, value]) => (RECIPIENT.test(field) ? (value ?? []) : []))
     .join();
-}
-
-/**
- * Lists the calls that the request makes before it uses a table that it changes.
- * For old histories, they are derived from a trace.
- */
-function firstCallsOf(group: RouteGroup): readonly string[] {
-  if (group.facts.firstCalls) return group.facts.firstCalls;
-  const traces = group.trials.flatMap(({ sent, trace }: ConfirmedTrial) => (sent[0] === group.name && trace) || []);
-  const steps = (traces[0]?.steps ?? []).map((step) => {
-    if (step.type === "call") return { call: siteOf(step) };
-    return { tables: step.type === "statement" ? [...step.reads, ...step.writes] : [] };
-  });
-  return firstCallsIn(steps, writesOnce(group));
 }

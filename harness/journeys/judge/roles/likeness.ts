@@ -1,6 +1,6 @@
 /**
  * Guesses from names and other weak evidence that a write is harmless bookkeeping. A guess can propose a log table for
- * the snapshot, or turn a failure into a question. It excuses the write only with a snapshot from an earlier release.
+ * the snapshot, or turn a failure into a question. It excuses the write only with a snapshot that has no `logs` line.
  */
 
 import type { RouteGroup } from "../../../model/run/route-group.ts";
@@ -36,8 +36,7 @@ export function likenessOf(difference: StateDifference, comparison: Comparison):
   if (difference.change.kind === "call") return undefined;
   if (isBookkeepingBesideEffect(group, difference)) return "it looks like a count of tries or a sort order";
   if (isCountOfVisits(group, difference)) return "each try counts itself there, and stores its time";
-  if (isExtraRow(difference) && group.facts.evidence?.repeatLogs?.[difference.change.place])
-    return "each try writes it";
+  if (isExtraRow(difference) && group.facts.evidence.repeatLogs?.[difference.change.place]) return "each try writes it";
   if (isCacheFill(group, difference)) return "the row expires soon, and belongs to no object";
   if (isRecordBesideEffect(group, difference)) return "it looks like a log, a cache, or a record of keys";
   return (
@@ -138,7 +137,7 @@ export function isCacheFill(group: RouteGroup, difference: StateDifference): boo
   const { place, cells, times = {} } = difference.change;
   const expiresSoon = Object.values(times).some(({ ahead }) => ahead <= CACHE_SECONDS_MAX);
   const isOfRequest = Object.keys(cells).some((column) => {
-    const { type, fields = [] } = group.facts.evidence?.numbers[`${place}.${column}`] ?? {};
+    const { type, fields = [] } = group.facts.evidence.numbers[`${place}.${column}`] ?? {};
     return (
       type === "id" || fields.length > 0 || isNamedAsQuantity(column) || (column !== "id" && isNamedAsCode(column))
     );
@@ -146,7 +145,7 @@ export function isCacheFill(group: RouteGroup, difference: StateDifference): boo
   const hasText = Object.entries(cells).some(
     ([column, value]) => column !== "id" && !(column in times) && value && value !== "<today>" && !isNumeric(value),
   );
-  const isJob = group.facts.evidence?.polled.includes(place);
+  const isJob = group.facts.evidence.polled.includes(place);
   return isExtraRow(difference) && expiresSoon && !isOfRequest && !hasText && !isJob && hasLastingWrite(group, place);
 }
 
@@ -252,7 +251,7 @@ function likeLastWriter(difference: StateDifference, { group, trial }: Compariso
   const { change, column = "" } = difference;
   const isOverwrittenText = change.kind === "update" && !isOtherAmount(difference) && !isState(column);
   // If an edit came while the job ran, a value of the other order is the job's result for the text before that edit.
-  const isStale = trial.end.isInJob && trial.sent.some((member) => group.facts.requests?.[member]?.hasOtherValues);
+  const isStale = trial.end.isInJob && trial.sent.some((member) => group.facts.requests[member]?.hasOtherValues);
   if (trial.fault || isStale || !isOverwrittenText) return undefined;
   const site = siteOfDifference(difference);
   const isOfOtherOrder = playsFor(group, trial).some(

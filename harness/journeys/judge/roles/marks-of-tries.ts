@@ -16,7 +16,7 @@ export function isHigherCount({ column, actual, expected }: StateDifference & { 
  */
 export function isAuditOfTry(group: RouteGroup, difference: StateDifference): boolean {
   const { place, cells } = difference.change;
-  const { holdsKey = [], polled = [] } = group.facts.evidence ?? {};
+  const { holdsKey, polled } = group.facts.evidence;
   const namesTable = [...holdsKey, ...polled].some((table) => table !== place && Object.values(cells).includes(table));
   return (
     namesTable && group.facts.unread.includes(place) && isNamedAsRecord(place) && !hasClearQuantity(group, difference)

@@ -12,6 +12,7 @@ import {
   siteOfDifference,
 } from "../../../model/run/state-changes.ts";
 import { EPOCH_SECONDS_MIN, QUANTITY_DIGITS_MAX, SMALL_NUMBER_MAX } from "../../../model/run/tolerances.ts";
+import { isRecorded } from "../../../model/run/unrecorded.ts";
 import { isNamedAsQuantity } from "../../../model/run/usual-names.ts";
 import { writesOfRequest, writesOnce } from "../right-ends.ts";
 import { isBookkeeping, isCountOfRequests, isNamedAsCode, isNamedAsRecord } from "./names.ts";
@@ -27,11 +28,10 @@ export function hasClearQuantity(group: RouteGroup, difference: StateDifference)
 
 /**
  * Whether the difference may involve a quantity. Ambiguous numbers count too, unless they are named like ids or enums,
- * or the history is too old to include the schema.
+ * or the types of the columns were not recorded.
  */
 export function mayHaveQuantity(group: RouteGroup, difference: StateDifference): boolean {
-  const isOlder = group.facts.evidence === undefined;
-  const staysUnclear = (column: string): boolean => !isOlder && !isNamedAsCode(column);
+  const staysUnclear = (column: string): boolean => isRecorded(group.facts, "roles") && !isNamedAsCode(column);
   return numbersIn(group, difference).some(
     ({ sense, column, isRequested }) => sense === "quantity" || isRequested || staysUnclear(column),
   );
@@ -68,7 +68,7 @@ export function quantitiesIn(group: RouteGroup, change: StateChange): readonly s
 
 /** Whether the recorded rows show that this column, or this field of a call, holds an amount. */
 export function isShownAmount({ facts }: RouteGroup, { place }: StateChange, column: string): boolean {
-  return facts.evidence?.numbers[`${place}.${column}`]?.isAmount === true;
+  return facts.evidence.numbers[`${place}.${column}`]?.isAmount === true;
 }
 
 /** Finds the field of an outgoing call that is named like an amount, or has one that the request books. */
@@ -80,7 +80,7 @@ export function amountOfCall(group: RouteGroup, call: StateChange): string | und
 /** Also finds an amount under another name: a number that is too large for a code, and is no id or time. */
 export function likelyAmountOfCall(group: RouteGroup, call: StateChange): string | undefined {
   const isAmount = ([field, value]: readonly [string, string | null]): boolean => {
-    const { isKnownId } = group.facts.evidence?.numbers[`${call.place}.${field}`] ?? {};
+    const { isKnownId } = group.facts.evidence.numbers[`${call.place}.${field}`] ?? {};
     const isInRange = Number(value) > SMALL_NUMBER_MAX && Number(value) < EPOCH_SECONDS_MIN;
     return isNumeric(value) && isInRange && !isKnownId && !isNamedAsCode(field.replaceAll("/", "_"));
   };
@@ -111,7 +111,7 @@ export function amountSentBy(group: RouteGroup, call: StateChange): string | nul
 /** Whether the actual and expected values are both numbers, in a column that the schema does not mark as an id. */
 export function isOtherNumber({ facts }: RouteGroup, difference: StateDifference): boolean {
   if (difference.side !== "other" || !isNumeric(difference.actual) || !isNumeric(difference.expected)) return false;
-  return facts.evidence?.numbers[`${difference.change.place}.${difference.column}`]?.type !== "id";
+  return facts.evidence.numbers[`${difference.change.place}.${difference.column}`]?.type !== "id";
 }
 
 /**
@@ -119,7 +119,7 @@ export function isOtherNumber({ facts }: RouteGroup, difference: StateDifference
  * or it is filled from a request field such as `amount`.
  */
 export function isKnownQuantity({ facts }: RouteGroup, site: string): boolean {
-  const { type, isAmount = false, fields = [] } = facts.evidence?.numbers[site] ?? {};
+  const { type, isAmount = false, fields = [] } = facts.evidence.numbers[site] ?? {};
   return isAmount || type === "decimal" || (type !== "id" && fields.some(isNamedAsQuantity));
 }
 
@@ -127,7 +127,7 @@ export function isKnownQuantity({ facts }: RouteGroup, site: string): boolean {
 function senseOfCell(group: RouteGroup, change: StateChange, column: string, value: string | null): Sense {
   const { evidence, varying } = group.facts;
   const site = `${change.place}.${column}`;
-  const { type, isKnownId, isAmount, fields = [] } = evidence?.numbers[site] ?? {};
+  const { type, isKnownId, isAmount, fields = [] } = evidence.numbers[site] ?? {};
   if (value === null || type === "id") return "none";
   if (!isNumeric(value) || Number(value) === 0) return "none";
   if (column.includes("/") && isCopy(group, value)) return "none";
@@ -138,8 +138,8 @@ function senseOfCell(group: RouteGroup, change: StateChange, column: string, val
     Number(value) > SMALL_NUMBER_MAX ? !isNamedAsCode(field) : isNamedAsQuantity(field);
   if (((isAmount && fields.length > 0) || fields.some(isAmountField)) && value !== "1") return "quantity";
   if (type === "label") return "none";
-  // Histories of earlier releases do not record which numbers are ids, so fall back on the column's name.
-  const mayBeId = evidence === undefined ? isNamedAsCode(column) : isKnownId || fields.length > 0;
+  // Without evidence on which numbers are ids, fall back on the column's name.
+  const mayBeId = isRecorded(group.facts, "roles") ? isKnownId || fields.length > 0 : isNamedAsCode(column);
   return mayBeId || Number(value) <= SMALL_NUMBER_MAX || HTTP_STATUS.test(value) ? "unclear" : "quantity";
 }
 
@@ -171,13 +171,13 @@ function numbersOfRow(group: RouteGroup, change: StateChange) {
 
 function numberOf(group: RouteGroup, change: StateChange, column: string, value: string | null) {
   const sense = senseOfCell(group, change, column, value);
-  const { fields = [] } = group.facts.evidence?.numbers[`${change.place}.${column}`] ?? {};
+  const { fields = [] } = group.facts.evidence.numbers[`${change.place}.${column}`] ?? {};
   return sense === "none" ? [] : [{ sense, column, isRequested: fields.some(isNamedAsQuantity) }];
 }
 
 /** Lists a table's known quantity columns. They stand in for a deleted row, whose values the history does not store. */
 function numbersOfTable(group: RouteGroup, place: string) {
-  return Object.keys(group.facts.evidence?.numbers ?? {})
+  return Object.keys(group.facts.evidence.numbers)
     .filter((site) => site.startsWith(`${place}.`) && !site.includes("/", place.length) && isKnownQuantity(group, site))
     .map((column) => ({ sense: "quantity", column, isRequested: true }) as const);
 }

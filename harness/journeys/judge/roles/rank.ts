@@ -83,7 +83,7 @@ function ranksOf(group: RouteGroup, difference: StateDifference, contested: read
     Number(!hasClearQuantity(group, difference)),
     -(size || 0),
     Number(!route.includes(baseNameOf(change.place))),
-    Number(evidence?.polled.includes(change.place) === true),
+    Number(evidence.polled.includes(change.place)),
     Number(difference.side === "other"),
     change.place.length,
   ];

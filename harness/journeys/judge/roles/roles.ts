@@ -6,6 +6,7 @@
 
 import type { RouteGroup } from "../../../model/run/route-group.ts";
 import { isNumeric, type StateDifference, siteOfDifference } from "../../../model/run/state-changes.ts";
+import { isRecorded } from "../../../model/run/unrecorded.ts";
 import { senseOfTable } from "../../../model/run/usual-names.ts";
 import { isListed } from "../../../model/run/writes.ts";
 import { isListedIn } from "../differences.ts";
@@ -25,7 +26,7 @@ export interface Role {
  */
 export function roleOf(group: RouteGroup, write: StateDifference, isOnce = promisesOnce(group)): Role | undefined {
   if (write.change.kind === "call") return undefined;
-  const source = group.facts.evidence ? "experiment" : "name";
+  const source = isRecorded(group.facts, "roles") ? "experiment" : "name";
   if (isKeyRecord(group, write)) return { kind: "keys", source };
   if (isCache(group, write)) return { kind: "cache", source };
   if (isRequestLog(group, write)) return { kind: "request-log", source: "experiment" };
@@ -43,7 +44,7 @@ export function promisesOnce({ name, facts }: RouteGroup): boolean {
 export function isColumnRole({ facts }: RouteGroup, write: StateDifference, { kind }: Role): boolean {
   const tables =
     kind === "request-log" && facts.ofEachRequest
-      ? [...facts.ofEachRequest, ...(facts.evidence?.rateLimiters ?? [])]
+      ? [...facts.ofEachRequest, ...facts.evidence.rateLimiters]
       : facts.snapshot?.logs;
   if (kind === "keys" || kind === "cache" || isListed(tables ?? [], { table: write.change.place })) return false;
   return tables !== undefined || !isNamedAsRecord(write.change.place);
@@ -78,21 +79,25 @@ export function isCounted({ rules }: RouteGroup, write: StateDifference): boolea
  * Tells whether each row of the table belongs to one job or to one request.
  * A small number in such a row may count attempts.
  */
-export function countsTries({ facts: { evidence } }: RouteGroup, { change, column = "" }: StateDifference) {
-  if (evidence === undefined) return isBookkeeping(column) ? "job" : undefined;
+export function countsTries({ facts }: RouteGroup, { change, column = "" }: StateDifference) {
+  const { evidence } = facts;
+  if (!isRecorded(facts, "roles")) return isBookkeeping(column) ? "job" : undefined;
   if (evidence.polled.includes(change.place)) return "job";
   return evidence.holdsKey.includes(change.place) ? "request" : undefined;
 }
 
 /** Whether the table seems to record only that a request has arrived, as a log or an idempotency-key table does. */
 export function isInbox({ facts: { evidence } }: RouteGroup, place: string): boolean {
-  return isNamedAsRecord(place) || (evidence?.holdsKey.includes(place) ?? false);
+  return isNamedAsRecord(place) || evidence.holdsKey.includes(place);
 }
 
 function isKeyRecord(group: RouteGroup, write: StateDifference): boolean {
   const { place } = write.change;
   const { evidence } = group.facts;
-  if (!(evidence ? evidence.keyRecords.includes(place) : senseOfTable(place) === "keys")) return false;
+  const holdsKeys = isRecorded(group.facts, "roles")
+    ? evidence.keyRecords.includes(place)
+    : senseOfTable(place) === "keys";
+  if (!holdsKeys) return false;
   // Ignore fields inside JSON columns, because a stored response repeats the amounts of other tables.
   const cells = Object.fromEntries(Object.entries(write.change.cells).filter(([column]) => !column.includes("/")));
   const row = { change: { ...write.change, cells }, side: "extra" } as const;
@@ -102,7 +107,10 @@ function isKeyRecord(group: RouteGroup, write: StateDifference): boolean {
 function isCache(group: RouteGroup, write: StateDifference): boolean {
   const { place, expires } = write.change;
   const { evidence, route } = group.facts;
-  if (!(evidence ? evidence.caches.includes(place) : expires && !mayHaveQuantity(group, write))) return false;
+  const isRefilled = isRecorded(group.facts, "roles")
+    ? evidence.caches.includes(place)
+    : expires && !mayHaveQuantity(group, write);
+  if (!isRefilled) return false;
   // An "insert if missing" of business data also behaves like a cache,
   // so a row that never expires needs stricter conditions.
   if (!expires) return !promisesOnce(group) && !mayHaveQuantity(group, write);
@@ -113,8 +121,8 @@ function isRequestLog(group: RouteGroup, write: StateDifference): boolean {
   const { place } = write.change;
   const { ofEachRequest = [], route } = group.facts;
   if (senseOfTable(place) === "effect") return false;
-  if (write.change.expires && group.facts.evidence?.rateLimiters?.includes(place)) return true;
-  const { repeatLogs = {}, polled = [] } = group.facts.evidence ?? {};
+  if (write.change.expires && group.facts.evidence.rateLimiters.includes(place)) return true;
+  const { repeatLogs = {}, polled } = group.facts.evidence;
   const isUnread = group.facts.unread.includes(place) || writesOnce(group).every((one) => one.place !== place);
   if (repeatLogs[place] === "marked" && isUnread && !polled.includes(place) && hasOtherEffect(group, place))
     return true;
@@ -127,6 +135,6 @@ function isRequestLog(group: RouteGroup, write: StateDifference): boolean {
 /** Whether the request makes a lasting business write outside the table `besides`. */
 function hasOtherEffect(group: RouteGroup, besides: string): boolean {
   const { ofEachRequest = [], evidence } = group.facts;
-  const records = [besides, ...ofEachRequest, ...(evidence?.keyRecords ?? [])];
+  const records = [besides, ...ofEachRequest, ...evidence.keyRecords];
   return writesOnce(group).some(({ place, expires }) => !expires && !records.includes(place));
 }

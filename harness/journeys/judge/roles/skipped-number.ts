@@ -56,7 +56,7 @@ function cellsIn(group: RouteGroup, changes: Changes): readonly Cell[] {
       const [site, number] = [`${change.place}.${column}`, Number(SERIAL.exec(value ?? "")?.[0])];
       if (change.kind === "call" || !(number > 0)) return [];
       const isOther =
-        group.facts.evidence?.numbers[site]?.type === "id" ||
+        group.facts.evidence.numbers[site]?.type === "id" ||
         isKnownQuantity(group, site) ||
         isNamedAsQuantity(column) ||
         isBookkeeping(column);

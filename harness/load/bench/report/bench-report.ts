@@ -45,9 +45,9 @@ const benchClass = z.strictObject({
   unmeasured: z.int(),
   /** Requests that got no response. */
   unanswered: z.int(),
-  /** Shed load: the requests that got an unexpected 429 or 503, or timed out. Absent in reports of older releases. */
+  /** Shed load: the requests that got an unexpected 429 or 503, or timed out. Absent if not recorded. */
   shed: z.int().optional(),
-  /** How many of `unanswered` timed out. Absent in reports of older releases. */
+  /** How many of `unanswered` timed out. Absent if not recorded. */
   timedOut: z.int().optional(),
   /** Requests that were not sent, because no suitable key was ready. */
   impossible: z.int(),
@@ -170,13 +170,13 @@ const benchTarget = z.strictObject({
    */
   againHoldsZero: z.boolean().nullable(),
   classes: z.array(benchClass),
-  /** Absent in reports of older releases. */
+  /** Absent if not recorded. */
   timeline: z.array(point).optional(),
   /** Why there are no exact costs, or what they leave out. Null if neither applies. */
   costsNote: z.string().nullable(),
   /**
-   * The statements that handle the key. Null if none was found. This field and the next four are absent in reports of
-   * older releases.
+   * The statements that handle the key. Null if none was found. This field and the next four are absent if
+   * not recorded.
    */
   price: keyPrice.nullable().optional(),
   /** The reason why `price` is null. Otherwise null. */
@@ -209,8 +209,8 @@ export const benchSchema = z.strictObject({
   result: z.enum(["pass", "fail", "inconclusive", "missed"]),
   reasons: z.array(z.string()),
   /**
-   * Why the figures may not hold in production, in sentences. They change no result. Absent in reports of older
-   * releases.
+   * Why the figures may not hold in production, in sentences. They change no result. Absent if not
+   * recorded.
    */
   caveats: z.array(z.string()).optional(),
   version: z.string(),
@@ -229,7 +229,7 @@ export const benchSchema = z.strictObject({
     /** The limit for `lateMicros` at p99. Beyond it the tails are unreliable. */
     lateMicrosMax: z.number(),
     /**
-     * True if the lateness made the bench inconclusive. Absent in reports of older releases, where `lateMicrosMax`
+     * True if the lateness made the bench inconclusive. If it is absent, `lateMicrosMax`
      * decides.
      */
     isLate: z.boolean().optional(),

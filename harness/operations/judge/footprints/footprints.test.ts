@@ -6,7 +6,7 @@ import { historyOf } from "../../../history/history-builder.ts";
 import type { Event, RunFacts } from "../../../model/run/event.ts";
 import { extended } from "../../../model/run/extended.ts";
 import type { RunHistory } from "../../../model/run/history.ts";
-import { gapsIn, unreadWriteText } from "../../../model/run/watch-gaps.ts";
+import { unreadWriteText } from "../../../model/run/watch-gaps.ts";
 import type { Sample, SampleWrite, TableReading, Trait, Write } from "../../../model/run/writes.ts";
 import type { Job } from "../../../model/target/job.ts";
 import { invariants } from "../invariants/list.ts";
@@ -269,32 +269,16 @@ test("a stream that was lost judges nothing", () => {
 });
 
 test("a stream that was lost before its first sample is a blind spot, unlike a database without a stream", () => {
-  const blindSpotsWith = (sentence: string) => {
+  const blindSpotsWith = (sentence: string, isStreamLost = true) => {
     const rules = { count: [], ignore: [], queried: [], records: [] };
-    const reading = { written: null, samples: [], quiet: true, omitted: [sentence], rules };
+    const reading = { written: null, samples: [], quiet: true, omitted: [sentence], gaps: { isStreamLost }, rules };
     return summaryOf({ endpoints: {} } as RunFacts, new Map(), [reading], rules).blindSpots;
   };
   expect(blindSpotsWith("the change stream was lost, so no table was judged: too many rows")).toHaveLength(1);
-  expect(blindSpotsWith("PostgreSQL gave no change stream")).toEqual([]);
+  expect(blindSpotsWith("PostgreSQL gave no change stream", false)).toEqual([]);
   const watchedTables = { blindSpots: blindSpotsWith("the change stream was lost") };
   const withoutTheLine = { run: {}, scenarios: [], watchedTables } as unknown as RunHistory;
   expect(undecidedReasons(withoutTheLine)).toEqual([expect.stringContaining("`tables.watch: false`")]);
-});
-
-test("the sentences of an older history give its gaps, and those of a new one decide nothing", () => {
-  const omitted = [
-    "what HSETEX wrote to redis:voucher:* could not be read. If it is no effect, add it to tables.ignore",
-    "writes to MongoDB are not watched",
-    "the change stream was lost, so no table was judged: reset",
-  ];
-  expect(gapsIn([{ omitted }])).toEqual({
-    stores: ["MongoDB"],
-    missesWrites: true,
-    unread: [{ table: "redis:voucher:*", command: "HSETEX" }],
-    unseen: [],
-    isStreamLost: true,
-  });
-  expect(gapsIn([{ omitted, gaps: {} }])).toEqual(gapsIn([]));
 });
 
 test("a write that could not be read prevents a pass, unless its table is ignored", () => {

@@ -136,6 +136,7 @@ test("a row of a scenario that was cut short prevents a pass", () => {
     state: "skipped",
     title: "",
     reason: "",
+    kind: "no-time",
     isCutShort: true,
   } as const;
   const { judgement } = judged({ ...standing(found({ account_id: "17" }, 50, 200)), hasFault: true, more: [cut] });

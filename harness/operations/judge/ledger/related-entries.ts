@@ -6,7 +6,6 @@
 import { type Account, harmsOf } from "../../../model/judging/harm.ts";
 import type { History } from "../../../model/run/history.ts";
 import type { Violation } from "../../../model/run/invariant.ts";
-import { olderMeasure } from "../../../model/run/older-files.ts";
 import { type RelatedGroup, type RelatedTrial, storyOf } from "../../../model/run/related.ts";
 import type { Harm } from "../../../model/target/harm.ts";
 import { type ReferenceUse, referenceUses } from "../evidence/effects/reference-use.ts";
@@ -69,7 +68,6 @@ export function oldStateOf({ group, trial }: RelatedEntry, site: string): OldSta
 /**
  * Whether the trial differs, or may differ, from its baseline at the same place as the violation. No proof is required.
  */
-export function differsAt({ tallies }: RelatedEntry, violation: Pick<Violation, "expected" | "measure">): boolean {
-  const { what } = violation.measure ?? olderMeasure(violation.expected);
-  return tallies.some(({ amounts, most }) => most === Infinity || amounts?.what === what);
+export function differsAt({ tallies }: RelatedEntry, { measure }: Pick<Violation, "measure">): boolean {
+  return tallies.some(({ amounts, most }) => most === Infinity || (measure && amounts?.what === measure.what));
 }

@@ -1,6 +1,7 @@
 import { expect, test } from "vitest";
 import { HistorySketch } from "../../../dev/testing/history-builder.ts";
 import { historyOf } from "../../../history/history-builder.ts";
+import { Format1Upgrade } from "../../../history/upgrade/format-1.ts";
 import type { Event } from "../../../model/run/event.ts";
 import { hasOtherCredential } from "./attempts.ts";
 
@@ -13,7 +14,8 @@ function differences(scenario: string, credentials: readonly (number | undefined
     if (event.type !== "invoked") return event;
     return { ...event, attempt: { ...event.attempt, scenario, credential: left.shift() } };
   });
-  const [first, ...others] = historyOf(events).scenarios[0]?.attempts ?? [];
+  const upgrade = new Format1Upgrade();
+  const [first, ...others] = historyOf(events.map((event) => upgrade.event(event))).scenarios[0]?.attempts ?? [];
   return others.map((other) => first !== undefined && hasOtherCredential(first, other));
 }
 

@@ -1,7 +1,6 @@
 /** Small queries about one recorded attempt, or about a pair. */
 
 import type { Recorded } from "../../../model/run/history.ts";
-import { olderCredentialsDiffer } from "../../../model/run/older-files.ts";
 import { isForOtherEndpoint } from "../../../model/target/delivery.ts";
 
 export function statusOf({ outcome }: Recorded): number | null {
@@ -42,9 +41,7 @@ export function isSameRequest({ attempt: one }: Recorded, { attempt: other }: Re
 export const CREDENTIAL_SCENARIO = "other-credential";
 
 export function hasOtherCredential({ attempt: one }: Recorded, { attempt: other }: Recorded): boolean {
-  if (one.operation !== other.operation) return false;
-  const isRecorded = one.credential !== undefined || other.credential !== undefined;
-  return isRecorded ? one.credential !== other.credential : olderCredentialsDiffer(one, other);
+  return one.operation === other.operation && one.credential !== other.credential;
 }
 
 /** The time from the start of one attempt to the start of the other, in words. */

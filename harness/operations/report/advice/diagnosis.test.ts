@@ -77,9 +77,9 @@ describe("a retry that executes again", () => {
   test("is blamed on its credential only if another retry is replayed", () => {
     const setting = { scenario: "other-credential" };
     const other = { operation: "other", key: "other" };
-    const sketch = inTurn([0, 0], [1, 2]);
-    expect(repairOf(sketch, setting)).toBe("no diagnosis");
-    sketch.attempt(other, 100, 110, created(1)).attempt(other, 120, 130, created(1));
+    const sketch = new HistorySketch().attempt({}, 0, 20, created(1)).attempt({ credential: 0 }, 30, 50, created(2));
+    expect(repairOf(sketch.books(rows(2)), setting)).toBe("no diagnosis");
+    sketch.attempt(other, 100, 110, created(1)).attempt({ ...other, credential: 0 }, 120, 130, created(1));
     expect(repairOf(sketch.books([...rows(2), ...rows(1, "other")]), setting)).toBe("scope-by-account");
   });
 });

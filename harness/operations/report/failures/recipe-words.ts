@@ -1,7 +1,6 @@
 /** Describes the steps of a minimised failure (a recipe). Its operations are called A, B, and so on. */
 
 import { grouped } from "../../../core/grouped.ts";
-import { olderPhrases } from "../../../model/run/older-files.ts";
 import { plannedKey, requestsIn, trialIn } from "../../../model/run/recipe.ts";
 import type { AttemptPlan, Step } from "../../../model/run/scenario.ts";
 import type { TrialPlan } from "../../../model/run/trial-plan.ts";
@@ -55,10 +54,7 @@ export function recipeWords(steps: readonly Step[], wording: Wording): string[] 
 }
 
 /** Describes a group's trial. Its requests have names, so they need no letters. */
-function trialWords(
-  { words, phrases = olderPhrases(words), steps, withheld }: TrialPlan,
-  isScheduled: boolean,
-): string[] {
+function trialWords({ phrases, steps, withheld }: TrialPlan, isScheduled: boolean): string[] {
   const verb = isScheduled ? "run" : "send";
   const all = steps.length === 0 ? [] : phrases;
   const sent = all.flatMap((one, index) => {

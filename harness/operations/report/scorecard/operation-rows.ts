@@ -105,7 +105,7 @@ function usesIn(judgement: Judgement): ReadonlyMap<string, Use> {
 }
 
 /**
- * Describes a failure without harm. Earlier releases assumed `strict`. There it is only a difference, because the
+ * Describes a failure without harm. If the run has only assumed its contract, that is just a difference, because the
  * service may never have made those promises.
  */
 function withoutHarm({ run, contract }: History): string {

@@ -2,7 +2,6 @@
 import { grouped } from "../../../core/grouped.ts";
 import { isSuccess } from "../../../model/run/responses.ts";
 import { resourceNameOf } from "../../../report/failures/resource-name.ts";
-import { measureOf } from "../../../report/older-report.ts";
 import type { Case } from "../../../report/trace/case.ts";
 import {
   type Deed,
@@ -234,7 +233,7 @@ function isJudged(found: Case, { step }: Deed): boolean {
 
 function wrongSites(found: Case): readonly string[] {
   const { violation, history } = found;
-  const { site = violation.measure?.what } = measureOf(violation);
+  const site = violation.measure?.site ?? violation.measure?.what;
   // A group's violation covers every table that its trial left wrong.
   const counted = wrongTallies(found).filter(
     ({ source, isMain }) => source === "table" && (history.related || (isMain && !site)),

@@ -2,7 +2,6 @@
 
 import { isLost, isTwice } from "../../../model/judging/harm.ts";
 import type { Tally } from "../../../model/run/tally.ts";
-import { measureOf } from "../../../report/older-report.ts";
 import type { Case } from "../../../report/trace/case.ts";
 import { entryOf } from "../../judge/ledger/ledger.ts";
 
@@ -11,11 +10,12 @@ import { entryOf } from "../../judge/ledger/ledger.ts";
  * comes first.
  */
 export function wrongTallies({ history, victims, violation }: Case): readonly Tally[] {
-  const { what } = measureOf(violation);
+  const { measure } = violation;
+  const isMeasured = ({ amounts }: Tally): boolean => measure !== undefined && amounts?.what === measure.what;
   const isWrong = violation.harm === "twice" ? isTwice : isLost;
   return [...new Set(victims.flatMap(({ attempt }) => entryOf(history, attempt.reference) ?? []))]
     .flatMap((entry) => entry.tallies.filter((one) => one.isProof && isWrong(one, entry)))
-    .sort((one, other) => Number(other.amounts?.what === what) - Number(one.amounts?.what === what));
+    .sort((one, other) => Number(isMeasured(other)) - Number(isMeasured(one)));
 }
 
 export function isInTable({ site }: Pick<Tally, "site">, table: string): boolean {

@@ -18,7 +18,7 @@ const STEPS_MAX = 10_000;
 const IDLE_MS = 2;
 
 /**
- * The order in which to release statements. `sides` is the format in files from older versions: it names the request
+ * The order in which to release statements. `sides` is the coarser form: it names the request
  * that continued wherever both could. With that format, batches are not split, and parallel statements are released in
  * arrival order.
  */

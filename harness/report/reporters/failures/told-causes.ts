@@ -62,7 +62,7 @@ export function toldCauses(report: Report): readonly ToldCause[] {
 function causesOf(report: Report): ToldCause[] {
   const byId = new Map(report.invariants.flatMap(({ violations }) => violations.map((one) => [one.id, one] as const)));
   const invariants = new Map(report.invariants.map((one) => [one.id, one]));
-  const causes = report.causes ?? byInvariant(report);
+  const causes = report.causes ?? [];
   const told = causes.flatMap(
     ({ harm, violation, consequences, scenarios, repair: _, ...minimising }): Omit<ToldCause, "id">[] => {
       const lead = byId.get(violation);
@@ -147,15 +147,6 @@ export function plainHeadline({ title, lead, recipe }: ToldCause): string {
   if (lead.rule !== undefined) return `The rule ${lead.rule.name} was broken`;
   return (
     keylessWords(recipe?.failure ?? lead)?.headline ?? (lead.harm === undefined ? capitalized(lead.message) : title)
-  );
-}
-
-/**
- * Makes one cause per violated invariant. This is the fallback for reports of the first release, which have no causes.
- */
-function byInvariant({ invariants }: Report): NonNullable<Report["causes"]> {
-  return invariants.flatMap(({ violations: [first, ...others] }) =>
-    first === undefined ? [] : [{ violation: first.id, consequences: others.map(({ id }) => id) }],
   );
 }
 

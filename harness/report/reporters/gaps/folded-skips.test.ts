@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { reportOnRecord } from "../../../dev/testing/reports-on-record.ts";
-import { olderSkipKind } from "../../../model/run/older-files.ts";
+import { skipKindIn } from "../../../model/run/upgrade/sentences.ts";
 import type { Report } from "../../report.ts";
 import { junitReport } from "../junit.ts";
 import { foldedSkips } from "./folded-skips.ts";
@@ -10,7 +10,7 @@ const [played] = report.scenarios;
 
 function skipped(id: string, reason: string): Report["scenarios"][number] {
   if (played === undefined) throw new Error("the report has scenarios");
-  return { ...played, id, verdict: "skip", reasons: [reason], skipKind: olderSkipKind(reason) };
+  return { ...played, id, verdict: "skip", reasons: [reason], skipKind: skipKindIn(reason) };
 }
 
 test("skipped scenarios are one line, with the entries that would enable most of them", () => {

@@ -1,5 +1,4 @@
 /** Maps each kind of skip to what the check would have tested. For other kinds, reports print the skip's own reason. */
-import { missesWrites } from "../../older-report.ts";
 import type { Report } from "../../report.ts";
 import { actingNameIn, type Evidence, keyTableIn, seesStatements, usesOtherDatabase } from "./gap-evidence.ts";
 
@@ -52,7 +51,7 @@ export const GAP_TOPICS: Readonly<Partial<Record<SkipKind, GapTopic>>> = {
     flag: "--effects 'GET <the list of the objects>'",
     rank: RANKS.blind,
     seen: ({ watched }) =>
-      missesWrites({ watched })
+      watched?.missesWrites
         ? {
             topic: "effects in a store that is not watched",
             fix: 'effects: { command: "<print the effects as JSON>" }',

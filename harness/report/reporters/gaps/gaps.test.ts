@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { olderSkipKind } from "../../../model/run/older-files.ts";
+import { skipKindIn } from "../../../model/run/upgrade/sentences.ts";
 import { type Gaps, gapsOf } from "./gaps.ts";
 
 function gapsFor(verdict: "skip" | "inconclusive", ...reasons: readonly string[]): Gaps {
@@ -8,7 +8,7 @@ function gapsFor(verdict: "skip" | "inconclusive", ...reasons: readonly string[]
       id: `s${index}`,
       verdict,
       reasons: [reason],
-      skipKind: olderSkipKind(reason),
+      skipKind: skipKindIn(reason),
     })),
     invariants: [],
   });

@@ -11,7 +11,7 @@ type Candidate = NonNullable<ShownCell["candidates"]>[number];
 
 const MARKS = { failed: "fail", open: "skip", passed: "pass", implied: "impossible", impossible: "impossible" };
 const NO_CANDIDATES =
-  "This cell lists no candidates, because it comes from operations or from an older report. Its mark rests on its trials alone.";
+  "This cell lists no candidates, because it comes from operations, or because they were not recorded. Its mark rests on its trials alone.";
 /** A group with more candidates than this starts collapsed, so that it does not push other groups off the screen. */
 const UNFOLDED_MAX = 12;
 

@@ -4,7 +4,6 @@ import { blockedText } from "../../../core/span-text.ts";
 import type { InvariantId } from "../../../model/run/invariant.ts";
 import type { Excerpt } from "../../failures/excerpt.ts";
 import { changedFields } from "../../failures/request-difference.ts";
-import { measureOf } from "../../older-report.ts";
 import type { ReportedViolation } from "../../report.ts";
 import { routeHeadline } from "../../reported-route.ts";
 import { keylessWords } from "../failures/keyless-words.ts";
@@ -103,7 +102,7 @@ function oftenOf(count: number): string {
 
 function wrongTotal(violation: ReportedViolation, { thing, isMessage }: Excerpt): string {
   const subject = isMessage ? "message" : thing;
-  const { site: place = "a total" } = measureOf(violation);
+  const place = violation.measure?.site ?? "a total";
   return violation.harm === "lost"
     ? `A confirmed ${subject} lacks a change to ${place}`
     : `One ${subject} changed ${place} too often`;

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { reportOnRecord } from "../../../dev/testing/reports-on-record.ts";
-import { olderSkipKind } from "../../../model/run/older-files.ts";
+import { skipKindIn } from "../../../model/run/upgrade/sentences.ts";
 import type { Report } from "../../report.ts";
 import { htmlReport } from "../html/report-page.tsx";
 import { markdownReport } from "../markdown/markdown.ts";
@@ -79,7 +79,7 @@ test("a receiver of webhooks gets only hints that its target file can use", () =
       ...one,
       verdict: "skip" as const,
       reasons: [reason],
-      skipKind: olderSkipKind(reason),
+      skipKind: skipKindIn(reason),
     })),
   );
   const watched = { tables: [], dependencies: [], queries: [], omitted: [] };

@@ -1,6 +1,7 @@
 import { expect, test } from "vitest";
 import { answer, HistorySketch } from "../../../../dev/testing/history-builder.ts";
 import { historyOf } from "../../../../history/history-builder.ts";
+import { Format1Upgrade } from "../../../../history/upgrade/format-1.ts";
 import { lifetimeOf, signatureOf } from "../../../../model/target/signature.ts";
 import { onceCompletedAlwaysCompleted } from "../../invariants/once-completed-always-completed.ts";
 
@@ -19,7 +20,10 @@ test.each([
       if (event.type !== "invoked") return event;
       return { ...event, attempt: { ...event.attempt, request: { ...event.attempt.request, headers } } };
     });
-    expect(historyOf(events).scenarios.map(onceCompletedAlwaysCompleted.check)).toMatchObject([{ result }]);
+    const upgrade = new Format1Upgrade();
+    expect(
+      historyOf(events.map((event) => upgrade.event(event))).scenarios.map(onceCompletedAlwaysCompleted.check),
+    ).toMatchObject([{ result }]);
   },
 );
 

@@ -4,7 +4,6 @@ import type { ComponentChildren } from "preact";
 import type { InvariantId } from "../../../../model/run/invariant.ts";
 import type { Excerpt, ExcerptRequest } from "../../../failures/excerpt.ts";
 import { changedFields } from "../../../failures/request-difference.ts";
-import { totalOf } from "../../../older-report.ts";
 import type { ReportedViolation } from "../../../report.ts";
 import { capitalized } from "../../capitalized.ts";
 import { counted } from "../../counted.ts";
@@ -115,7 +114,7 @@ function lost({ kind }: ReportedViolation, excerpt: Excerpt): string {
 }
 
 function wrongTotal(violation: ReportedViolation): string | null {
-  const { what, found, due } = totalOf(violation);
+  const { what, found, due } = violation.measure ?? {};
   return what === undefined ? null : `At the end, ${what} is ${found} instead of ${due}`;
 }
 

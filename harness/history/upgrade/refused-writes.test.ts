@@ -1,9 +1,9 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import { PROJECT } from "../dev/testing/command.ts";
-import type { Event } from "../model/run/event.ts";
-import { FirstReleaseEvents } from "./first-release.ts";
+import { PROJECT } from "../../dev/testing/command.ts";
+import type { Event } from "../../model/run/event.ts";
+import { RefusedWrites } from "./refused-writes.ts";
 
 type FaultEvent = Extract<Event, { type: "fault" }>;
 
@@ -18,8 +18,8 @@ function inTurn(fired: readonly boolean[]): readonly FaultEvent[] {
 }
 
 function momentsIn(events: readonly Event[]): readonly (readonly [number | undefined, boolean | undefined])[] {
-  const firstRelease = new FirstReleaseEvents();
-  const converted = events.map((event) => firstRelease.converted(event));
+  const writes = new RefusedWrites();
+  const converted = events.map((event) => (event.type === "fault" ? writes.numbered(event) : event));
   return converted.flatMap((event) =>
     event.type === "fault" && event.state === "injected" ? [[event.moment, event.isLastTried] as const] : [],
   );
@@ -56,5 +56,5 @@ test("in a history of the first release, the numbers agree with the names of the
 
 test("what today's version wrote stays as it is", () => {
   const event: FaultEvent = { ...refused, at: 1, state: "injected", moment: 24, isLastTried: false };
-  expect(new FirstReleaseEvents().converted(event)).toBe(event);
+  expect(new RefusedWrites().numbered(event)).toBe(event);
 });

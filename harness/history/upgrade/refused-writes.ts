@@ -1,19 +1,21 @@
 /**
- * Converts events of the first release (0.1.0, commit e2fbbbd) to the current format.
+ * Numbers the refused writes in a history of the first release (0.1.0, commit e2fbbbd).
  *
  * That release made the database refuse up to 24 writes of an operation, one at a time, without numbering them. Current
  * `write-refused` events have the write's number (`moment`), and say whether it is the last one tried (`isLastTried`).
  */
-import type { Event } from "../model/run/event.ts";
+import type { Event } from "../../model/run/event.ts";
+
+type FaultEvent = Extract<Event, { type: "fault" }>;
 
 const MOMENTS_MAX = 24;
 
-export class FirstReleaseEvents {
+export class RefusedWrites {
   /** For each scenario, the number of the most recently refused write. */
   readonly #moments = new Map<string, number>();
 
-  converted(event: Event): Event {
-    if (event.type !== "fault" || event.fault !== "write-refused" || event.moment !== undefined) return event;
+  numbered(event: FaultEvent): FaultEvent {
+    if (event.fault !== "write-refused" || event.moment !== undefined) return event;
     const last = this.#moments.get(event.scenario) ?? 0;
     const moment = event.state === "injected" ? last + 1 : last;
     const isLastTried = moment === MOMENTS_MAX;
