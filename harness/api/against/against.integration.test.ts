@@ -132,6 +132,28 @@ test("a second defect on a route fails, although the old one has the same trial 
   expect(await run()).toMatchObject({ code: 1, stdout: expect.stringMatching(/^new: POST \/tips/m) });
 });
 
+test("a column that only some bursts double on the base is old", async () => {
+  // The counter stands for chance. It decides whether a race doubles `sold` too.
+  const serverOf = (luckyRace: number) =>
+    SERVER.replace(
+      /"POST \/fees".*/,
+      `"POST /fees": async (key) => {
+        if ((await pool.query("select from fees where key = $1", [key])).rowCount > 0) return;
+        await new Promise((resolve) => setTimeout(resolve, 300));
+        const isFirst = (await add("fees", key)).rowCount > 0;
+        const sold = isFirst || (globalThis.races = (globalThis.races ?? 0) + 1) >= ${luckyRace} ? 3 : 0;
+        await pool.query("update stock set taken = taken + 2, sold = sold + $1::int", [sold]);
+      },`,
+    ).replace(
+      "create table",
+      "create table if not exists stock (id int primary key, taken int, sold int); insert into stock values (1, 100, 100) on conflict do nothing; $&",
+    );
+  const { write, run } = await repository({ "server.cjs": serverOf(4), "smoke.mjs": smokeOf(FEE) });
+  write("server.cjs", serverOf(1));
+  const stdout = expect.stringMatching(/^old: POST \/fees/m);
+  expect(await run("--only", "duplicates-at-once")).toMatchObject({ code: 0, stdout });
+});
+
 test("a run without a finding does not build the base", async () => {
   const { write, run, hasBuiltBase } = await repository({ "smoke.mjs": smokeOf(FEE) });
   write("server.cjs", SERVER.replace('add("fees", key)', 'await add("fees", key)'));

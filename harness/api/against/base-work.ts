@@ -1,7 +1,8 @@
 /** Chooses what the merge base must play: the failed trials of the branch, and its undecided cells. */
 
 import { grouped } from "../../core/grouped.ts";
-import { distinctOutcomesOf } from "../../journeys/judge/same-harm.ts";
+import { reviewTrial } from "../../journeys/judge/route-judge.ts";
+import { distinctOutcomesOf, outcomesOf } from "../../journeys/judge/same-harm.ts";
 import { cellsOf, openCellsOf } from "../../journeys/judge/scorecard.ts";
 import { guessedKeyQuestions } from "../../model/judging/guessed-keys.ts";
 import type { Judgement } from "../../model/judging/judgement.ts";
@@ -70,7 +71,7 @@ export async function baseWorkOf(
   );
   const again = {
     // List each trial as a separate failure, because it counts as old only if that same trial fails on the base.
-    failures: trials.map((trial) => [{ ...trial, cells: cellsInPlaceOf(trial) }]),
+    failures: trials.map((trial) => [{ ...trial, cells: cellsInPlaceOf(trial), sites: sitesOf(trial, groups) }]),
     checkedRoutes: keyed,
     cells: [
       ...cells,
@@ -81,6 +82,14 @@ export async function baseWorkOf(
     times: TIMES,
   };
   return await recheckScenario(again, checks);
+}
+
+function sitesOf({ request, plan }: SavedTrial, groups: readonly RouteGroup[]): readonly string[] {
+  return groups
+    .filter(({ name }) => name === request)
+    .flatMap(outcomesOf)
+    .filter(({ trial }) => trial.words === plan.words && trial.story === plan.story)
+    .flatMap(({ group, trial }) => reviewTrial(group, trial).sites);
 }
 
 /** The cells that the base plays if it lacks the trial. A quick run has errors in place of most kills. */

@@ -73,15 +73,17 @@ export function repeatHarmOf(group: RouteGroup): Harm {
 export function isOld(now: Outcome, ofBase: readonly RouteGroup[], place?: string): boolean {
   const own = place === undefined ? now : { ...now, marks: now.marks.filter((one) => one.place === place) };
   const base = ofBase.find(({ name }) => name === now.group.name);
-  return (base ? outcomesOf(base) : []).some((before) => {
-    const isSame = isSameTrial(before.id, now.id);
-    if ((!isSame && !standsIn(before, now)) || needsLess(now, before)) return false;
-    // Chance decides how many requests of a burst take effect, and which of their updates get lost.
-    if (now.trial.kind === "at-once") return isWithin(own.marks, before.allMarks, now.trial.sent.length - 1 || 1);
-    // A single play may have ended before all its harm was done.
-    if (!now.trial.end.isSecondPlay) return isWithin(own.marks, before.allMarks);
-    return isSameHarm(own, isSame ? before : withoutCalls(before));
-  });
+  const alike = (base ? outcomesOf(base) : []).filter(
+    (before) => (isSameTrial(before.id, now.id) || standsIn(before, now)) && !needsLess(now, before),
+  );
+  // Chance decides how many requests of a burst take effect, and which of their updates get lost. So all plays count.
+  if (now.trial.kind === "at-once") {
+    const shown = alike.flatMap(({ allMarks }) => allMarks);
+    return alike.length > 0 && isWithin(own.marks, shown, now.trial.sent.length - 1 || 1);
+  }
+  // A single play may have ended before all its harm was done.
+  if (!now.trial.end.isSecondPlay) return alike.some((before) => isWithin(own.marks, before.allMarks));
+  return alike.some((before) => isSameHarm(own, isSameTrial(before.id, now.id) ? before : withoutCalls(before)));
 }
 
 /** The harm of the base counts only where the branch still writes. */

@@ -62,6 +62,8 @@ export interface SavedTrial {
   /** The stable name of the trial, and what it left wrong. */
   readonly name: string;
   readonly wrong: readonly string[];
+  /** For the base of `--against`: the `sites` of the trial's review on the branch. The base looks for each of them. */
+  readonly sites?: readonly string[];
   /** The scorecard cell of the trial, and then the cells that failed because of it. */
   readonly cells: readonly SituationId[];
 }

@@ -16,7 +16,13 @@ function piecesOfJourney({ again, scenarios }: RouteChoice): readonly unknown[] 
   return [
     others,
     ...journeys.map((journey) => ({ journey })),
-    ...failures,
+    // A result also serves a run in which chance has shown only a part of a trial's harm.
+    ...failures
+      .flat()
+      .flatMap(({ wrong, sites = [], ...trial }) => [
+        trial,
+        ...[...wrong, ...sites].map((harm) => ({ ...trial, harm })),
+      ]),
     ...checkedRoutes.flatMap((route) => (scenarios?.only ?? []).map((check) => ({ route, check }))),
     ...cells.flatMap(({ situations, ...cell }) => [cell, ...situations.map((situation) => ({ ...cell, situation }))]),
   ];

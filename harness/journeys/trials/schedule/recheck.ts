@@ -17,6 +17,9 @@ import type { JourneyRun } from "./journey-run.ts";
 import { PhaseRunner } from "./phase-runner.ts";
 import { recoverByRestarts } from "./restart-recovery.ts";
 
+/** Chance decides which columns a burst leaves wrong. So it runs up to this often while it fails in other columns. */
+const BURSTS_MAX = 12;
+
 export class Recheck {
   readonly #journey: JourneyRun;
   readonly #saved: SavedFailures;
@@ -66,17 +69,27 @@ export class Recheck {
       await this.#on(trial.request, async (route) => {
         await route.run.control();
         if (!trial.plan.isOfRules) await route.run.tryBaselineBreaches();
-        if (!(await this.#prepare(route, trial))) return;
-        for (let left = this.#saved.times; left > 0 && !hasFailed; left -= 1)
-          hasFailed = (await failsAgain(route.run, trial)) && this.#settles(route, trial);
+        hasFailed = (await this.#prepare(route, trial)) && (await this.#showsHarm(route, trial));
       });
     }
     return hasFailed;
   }
 
+  async #showsHarm(route: JourneyRoute, trial: SavedTrial): Promise<boolean> {
+    for (let played = 0, most = this.#saved.times; played < most; played += 1) {
+      if (!(await failsAgain(route.run, trial))) continue;
+      if (this.#settles(route, trial)) return true;
+      if (trial.plan.kind === "at-once") most = Math.min(most + 1, BURSTS_MAX);
+    }
+    return false;
+  }
+
   /** The base of `--against` must show the same harm. If it shows another, a further trial of the cell may have it. */
-  #settles({ run }: JourneyRoute, { plan, wrong }: SavedTrial): boolean {
-    return this.#saved.cells === undefined || run.findings.hasFailedAs(run.player.named(plan), wrong);
+  #settles({ run }: JourneyRoute, { plan, wrong, sites = [] }: SavedTrial): boolean {
+    if (this.#saved.cells === undefined) return true;
+    const plays = run.trials.filter(({ words, story }) => words === plan.words && story === plan.story);
+    const shown = plays.flatMap((one) => run.judge.review(run.record(), one).sites);
+    return run.findings.hasFailedAs(run.player.named(plan), wrong) && sites.every((site) => shown.includes(site));
   }
 
   async #prepare(route: JourneyRoute, trial: SavedTrial): Promise<boolean> {
