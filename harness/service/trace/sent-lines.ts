@@ -3,6 +3,7 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { firstOfEach, grouped } from "../../core/grouped.ts";
 import { orElse } from "../../core/or-else.ts";
+import { remembered } from "../../core/remembered.ts";
 import { CALLERS_MAX, lineText, type Source, type SourceLine } from "../../core/source-line.ts";
 import { redacted } from "../../model/target/secrets.ts";
 import type { LineNote } from "../hooks/line-notes.ts";
@@ -19,12 +20,16 @@ export class SentLines {
   readonly #root: string;
   readonly #secrets: readonly string[];
   readonly #files = new Map<string, readonly string[]>();
-  /** All distinct statements so far, with all their stack frames. */
-  readonly #seen = new Map<string, Sent>();
+  /** The names of all distinct statements so far. */
+  readonly #seen = new Set<string>();
   /** For each stack frame seen so far, the frames that have called it. */
   readonly #callers = new Map<string, Set<string>>();
   /** For each stack frame seen so far, the number of distinct statements that have passed through it. */
   readonly #uses = new Map<string, number>();
+  /** For each stack frame and its depth, the distinct statements that have passed through it, each with its caller. */
+  readonly #through = new Map<string, { readonly caller: string; readonly text: string }[]>();
+  readonly #openings = new Map<string, string>();
+  readonly #nearTexts = new Map<string, string>();
   readonly #texts: () => readonly SourceFile[];
   #subclasses: ReturnType<typeof subclassesIn> | undefined;
 
@@ -68,11 +73,12 @@ export class SentLines {
   #note(name: string, whole: Sent): void {
     if (this.#seen.has(name)) return;
     const sent = this.#called(whole);
-    this.#seen.set(name, sent);
+    this.#seen.add(name);
     const frames = sent.source.map(lineText);
     for (const [at, frame] of frames.entries()) {
       const caller = frames[at + 1];
       if (caller) this.#callers.set(frame, (this.#callers.get(frame) ?? new Set<string>()).add(caller));
+      if (caller) remembered(this.#through, `${at} ${frame}`, () => []).push({ caller, text: sent.text });
       this.#uses.set(frame, (this.#uses.get(frame) ?? 0) + 1);
     }
   }
@@ -131,23 +137,20 @@ export class SentLines {
   }
 
   #quotes(line: SourceLine, text: string, reach = NEAR_LINES): boolean {
-    const [start = ""] = text.replace(/^[A-Z]+ /, "").split(/[?$…]/);
-    const opening = bare(start).slice(0, OPENING_CHARACTERS.most);
+    const opening = remembered(this.#openings, text, () => openingOf(text));
     return opening.length >= OPENING_CHARACTERS.least && this.#near(line, reach).includes(opening);
   }
 
   #isWrapper(line: SourceLine, depth: number): boolean {
-    const at = ({ source }: Sent, index: number): string => (source[index] ? lineText(source[index]) : "");
-    const through = [...this.#seen.values()].filter((one) => at(one, depth) === lineText(line) && at(one, depth + 1));
-    const [first = [], ...others] = grouped(through, (one) => at(one, depth + 1)).values();
+    const through = this.#through.get(`${depth} ${lineText(line)}`) ?? [];
+    const [first = [], ...others] = grouped(through, ({ caller }) => caller).values();
     return others.some((other) => !other.some(({ text }) => first.some((one) => one.text === text)));
   }
 
   #near({ file, line }: SourceLine, reach: typeof NEAR_LINES): string {
-    return bare(
-      this.#linesOf(file)
-        .slice(Math.max(0, line - 1 - reach.before), line + reach.after)
-        .join(""),
+    const [from, to] = [Math.max(0, line - 1 - reach.before), line + reach.after];
+    return remembered(this.#nearTexts, `${file} ${from} ${to}`, () =>
+      bare(this.#linesOf(file).slice(from, to).join("")),
     );
   }
 
@@ -160,6 +163,11 @@ export class SentLines {
 
 function isInstalled({ file }: SourceLine): boolean {
   return /(^|\/)(node_modules|(site|dist)-packages)\//.test(file);
+}
+
+function openingOf(text: string): string {
+  const [start = ""] = text.replace(/^[A-Z]+ /, "").split(/[?$…]/);
+  return bare(start).slice(0, OPENING_CHARACTERS.most);
 }
 
 function bare(text: string): string {
