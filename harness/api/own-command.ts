@@ -22,7 +22,6 @@ export function ownCommand(
     | "run"
     | "explore"
     | "fuzz"
-    | "replay"
     | "again"
     | "bench"
     | "load"

@@ -36,17 +36,17 @@ export async function recheckAlone(
   return { state: "cannot-tell", lines: [...evidence, ...doubts, ...remedy] };
 }
 
-function playedIn({ recipe, violation, scenario, ofRecipe }: RecordedViolation): string {
+function playedIn({ recipe, violation, ofRecipe }: RecordedViolation): string {
   const { order, sequence, route } = violation;
   if (violation.isOfJourney) return `${violation.scenario} on ${violation.operation}, after a new recording`;
   if (route)
     return `${ofRecipe ? "this trial on a new recording. If it never fails, Idemproof plays " : ""}all trials of ${route.name}`;
   if (ofRecipe !== undefined)
-    return `the recipe with a new object: ${ofRecipe.words.join(", ")}. If it never fails, the whole scenario ${scenario.id} runs too`;
+    return `the recipe with a new object: ${ofRecipe.words.join(", ")}. If it never fails, the whole scenario ${violation.scenario} runs too`;
   if (order !== undefined) return `the same interleaving with a new key: ${interleavingTitle(order)}`;
   if (sequence !== undefined) return "the same generated sequence with new keys";
   const { seed, rounds, samples, concurrency } = recipe.size;
-  return `the whole scenario ${scenario.id} as in the run: seed ${seed}, ${rounds} rounds, ${samples} samples, bursts of up to ${concurrency} requests`;
+  return `the whole scenario ${violation.scenario} as in the run: seed ${seed}, ${rounds} rounds, ${samples} samples, bursts of up to ${concurrency} requests`;
 }
 
 function inWords(repeat: Repeat): string {

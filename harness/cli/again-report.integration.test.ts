@@ -111,13 +111,13 @@ describe("is a usage error in plain words:", () => {
     ["other JSON", () => Promise.resolve(join(PROJECT, "package.json")), "expected a report.json"],
     [
       "a report of another format",
-      () => reportWith("newer", { format: 2 }),
-      "found a report of format 2, expected format 1",
+      () => reportWith("newer", { format: 3 }),
+      "found a report of format 3, expected at most format 2",
     ],
     [
       "a report that this version cannot read",
       () => reportWith("odd", { recipe: undefined }),
-      "Replay it with the version that wrote it",
+      "Open it with the version that wrote it",
     ],
     [
       "a report without a recipe",

@@ -68,13 +68,6 @@ export const COMMANDS: readonly ListedCommand[] = [
     load: async () => withVerbose((await import("./load/load.ts")).loadCommand()),
   },
   {
-    name: "replay",
-    group: "Work with the reports of a run",
-    usage: "[options] <report> <violation>",
-    description: "send the requests of one failure again, and count how often it fails",
-    load: async () => withVerbose((await import("./replay.ts")).replayCommand()),
-  },
-  {
     name: "check",
     group: "Work with the reports of a run",
     usage: "[options] <history>",

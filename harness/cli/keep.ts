@@ -3,7 +3,7 @@
 import { once } from "node:events";
 import { join } from "node:path";
 import { shownPath } from "../api/reports/shown-path.ts";
-import type { RunningEnvironments } from "../api/run/engine.ts";
+import type { RunningEnvironments } from "../api/run/run-options.ts";
 import { expectSignal } from "../api/terminal/interruption.ts";
 import { shellWord } from "../core/shell-word.ts";
 import type { Judgement } from "../model/judging/judgement.ts";

@@ -11,5 +11,5 @@ test("the broken target check-then-act fails orders-of-equal-requests", async ()
   expect(code, `${stderr}${stdout}`).toBe(1);
   expect(stdout).toContain("✗ at-most-one-effect");
   // The report folder is outside the working directory, so its path is absolute.
-  expect(stdout).toContain(` replay ${join(outside, "report.json")} `);
+  expect(stdout).toContain(` again ${join(outside, "report.json")} `);
 });

@@ -39,7 +39,7 @@ test("a question about several tables has one number, and a line for each table"
   expect(all).toMatchObject([
     { number: 1, answers: [{ word: "ignore" }], allAnswers: [{ subject: "a" }, { subject: "b" }] },
   ]);
-  const recipe = { source: { kind: "file" }, command: "idemproof replay reports/latest/report.json" };
+  const recipe = { source: { kind: "file" }, command: "idemproof again reports/latest/report.json" };
   const commands = all.flatMap((one) => answerCommands(reportWith({ recipe }), one).map(({ line }) => line));
   expect(commands).toEqual(["idemproof accept 1 ignore", "idemproof accept 1 ignore --only a"]);
 });
@@ -48,6 +48,6 @@ test.each([
   ["reports/latest/report.json", "npx idemproof accept 2 once"],
   ["'my reports/report.json'", "npx idemproof accept 2 once --report 'my reports/report.json'"],
 ])("the command finds the report %s", (path, command) => {
-  const recipe = { source: { kind: "file" }, command: `npx idemproof replay ${path}` };
+  const recipe = { source: { kind: "file" }, command: `npx idemproof again ${path}` };
   expect(acceptCommandOf(reportWith({ recipe }), 2, "once")).toBe(command);
 });

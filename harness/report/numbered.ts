@@ -63,7 +63,7 @@ export function answerCommands(
 
 /** Undefined if the run had no target file, such as a run with `--url`. */
 export function acceptCommandOf({ recipe }: Report, number: number, word: string): string | undefined {
-  const [, program, path] = /^(.*?) (?:again|replay) (.*?[/\\]report\.json'?)/.exec(recipe?.command ?? "") ?? [];
+  const [, program, path] = /^(.*?) again (.*?[/\\]report\.json'?)/.exec(recipe?.command ?? "") ?? [];
   if (recipe?.source.kind !== "file" || path === undefined) return undefined;
   const report = /^reports[/\\]latest[/\\]/.test(path) ? [] : ["--report", path];
   return [program, "accept", number, word, ...report].join(" ");

@@ -68,7 +68,7 @@ test("a failure offers one command, and --verbose the others", () => {
   const given = reportOfRoutes([TWICE]);
   const invariants = given.invariants.map((one) => ({
     ...one,
-    violations: one.violations.map((violation) => ({ ...violation, replay: "idemproof replay report.json 1" })),
+    violations: one.violations.map((violation) => ({ ...violation, replay: "idemproof again report.json 1" })),
   }));
   const commandsIn = (text: string) => text.match(/(?<=^ {4})(debug|replay|rerun)/gm);
   expect(commandsIn(briefReport({ ...given, invariants }, PLAIN))).toEqual(["rerun"]);

@@ -58,13 +58,13 @@ test("every violation has a unique id, and a command that replays it if the run 
   if (first?.type !== "run") throw new Error("a sketch begins with its run");
   const size = { seed: 1, rounds: 1, samples: 1, concurrency: 2 };
   const source = { kind: "file", path: null } as const;
-  const recipe = { source, digest: "0", size, timeoutMs: 1, command: "idemproof replay report.json" };
+  const recipe = { source, digest: "0", size, timeoutMs: 1, command: "idemproof again report.json" };
   const report = reportOf(judge(historyOf([{ ...first, run: { ...first.run, recipe } }, ...events]), invariants));
   const ids = report.invariants.flatMap(({ violations }) => violations.map(({ id }) => id));
   expect(ids).toContain("at-most-one-effect.1");
   expect(new Set(ids).size).toBe(ids.length);
   expect(reportSchema.parse(JSON.parse(jsonReport(report)))).toEqual(report);
-  const line = "idemproof replay report.json at-most-one-effect.1";
+  const line = "idemproof again report.json at-most-one-effect.1";
   expect(terminalReport(report, { color: false, callerHeaders: {} })).toContain(`replay    ${line}`);
   expect(terminalReport(report, { color: false, callerHeaders: {} })).toContain(
     "idemproof again sketch --keep at-most-one-effect.1",

@@ -38,7 +38,7 @@ export function requirementText({ recipe, lead: { requirement } }: ToldCause): s
 
 /** `target` is the target's name, or null if the command `again` does not know the violation. */
 export function commandLines({ id, repeat, replay }: ReportedViolation, target: string | null): readonly Line[] {
-  const [, program] = /^(.*?) (?:again|replay) /.exec(replay) ?? [];
+  const [, program] = /^(.*?) again /.exec(replay) ?? [];
   const debug = program && target && `${program} again ${shellWord(target)} --keep ${splitId(id)[1]}`;
   return [
     ...(debug ? [["debug", debug] as const] : []),

@@ -10,7 +10,7 @@ actual 2 effects in the books
 0.4818 s to 0.4887 s  duplicates-at-once#3  POST /orders by alice on replica 0  201
 0.4892 s to 0.4965 s  duplicates-at-once#4  POST /orders by alice on replica 1  201
 debug: node dist/harness/cli/main.js again check-then-act --keep at-most-one-effect.1
-replay: node dist/harness/cli/main.js replay reports/latest/report.json at-most-one-effect.1
+replay: node dist/harness/cli/main.js again reports/latest/report.json at-most-one-effect.1
 rerun: node dist/harness/cli/main.js run targets/zoo/check-then-act --quick --rounds 1 --concurrency 4 --seed 7 --only duplicates-at-once
 page: report.html#at-most-one-effect.1
 
@@ -23,7 +23,7 @@ actual 4 effects in the books
 0.4973 s to 0.5501 s  duplicates-at-once#8  POST /orders by alice on replica 1  201
 0.5508 s to 0.5563 s  duplicates-at-once#9  POST /orders by alice on replica 0  201
 0.5568 s to 0.5614 s  duplicates-at-once#10  POST /orders by alice on replica 1  201
-replay: node dist/harness/cli/main.js replay reports/latest/report.json at-most-one-effect.2
+replay: node dist/harness/cli/main.js again reports/latest/report.json at-most-one-effect.2
 rerun: node dist/harness/cli/main.js run targets/zoo/check-then-act --quick --rounds 1 --concurrency 4 --seed 7 --only duplicates-at-once
 page: report.html#at-most-one-effect.2
 
@@ -33,7 +33,7 @@ actual "9"
 0.4326 s to 0.4756 s  duplicates-at-once#1  POST /orders by alice on replica 0  201
 0.4326 s to 0.4787 s  duplicates-at-once#2  POST /orders by alice on replica 1  201
 debug: node dist/harness/cli/main.js again check-then-act --keep replay-is-identical.1
-replay: node dist/harness/cli/main.js replay reports/latest/report.json replay-is-identical.1
+replay: node dist/harness/cli/main.js again reports/latest/report.json replay-is-identical.1
 rerun: node dist/harness/cli/main.js run targets/zoo/check-then-act --quick --rounds 1 --concurrency 4 --seed 7 --only duplicates-at-once
 page: report.html#replay-is-identical.1
 
@@ -42,7 +42,7 @@ expected "10"
 actual "12"
 0.4970 s to 0.5408 s  duplicates-at-once#5  POST /orders by alice on replica 0  201
 0.4970 s to 0.5471 s  duplicates-at-once#6  POST /orders by alice on replica 1  201
-replay: node dist/harness/cli/main.js replay reports/latest/report.json replay-is-identical.2
+replay: node dist/harness/cli/main.js again reports/latest/report.json replay-is-identical.2
 rerun: node dist/harness/cli/main.js run targets/zoo/check-then-act --quick --rounds 1 --concurrency 4 --seed 7 --only duplicates-at-once
 page: report.html#replay-is-identical.2
 
@@ -52,7 +52,7 @@ actual "9"
 0.4326 s to 0.4756 s  duplicates-at-once#1  POST /orders by alice on replica 0  201
 0.4818 s to 0.4887 s  duplicates-at-once#3  POST /orders by alice on replica 0  201
 debug: node dist/harness/cli/main.js again check-then-act --keep once-completed-always-completed.1
-replay: node dist/harness/cli/main.js replay reports/latest/report.json once-completed-always-completed.1
+replay: node dist/harness/cli/main.js again reports/latest/report.json once-completed-always-completed.1
 rerun: node dist/harness/cli/main.js run targets/zoo/check-then-act --quick --rounds 1 --concurrency 4 --seed 7 --only duplicates-at-once
 page: report.html#once-completed-always-completed.1
 
@@ -61,7 +61,7 @@ expected "10"
 actual "13"
 0.4970 s to 0.5408 s  duplicates-at-once#5  POST /orders by alice on replica 0  201
 0.5508 s to 0.5563 s  duplicates-at-once#9  POST /orders by alice on replica 0  201
-replay: node dist/harness/cli/main.js replay reports/latest/report.json once-completed-always-completed.2
+replay: node dist/harness/cli/main.js again reports/latest/report.json once-completed-always-completed.2
 rerun: node dist/harness/cli/main.js run targets/zoo/check-then-act --quick --rounds 1 --concurrency 4 --seed 7 --only duplicates-at-once
 page: report.html#once-completed-always-completed.2]]></failure>
     </testcase>
@@ -76,7 +76,7 @@ actual 2 effects in the books
 0.4818 s to 0.4887 s  duplicates-at-once#3  POST /orders by alice on replica 0  201
 0.4892 s to 0.4965 s  duplicates-at-once#4  POST /orders by alice on replica 1  201
 debug: node dist/harness/cli/main.js again check-then-act --keep at-most-one-effect.1
-replay: node dist/harness/cli/main.js replay reports/latest/report.json at-most-one-effect.1
+replay: node dist/harness/cli/main.js again reports/latest/report.json at-most-one-effect.1
 rerun: node dist/harness/cli/main.js run targets/zoo/check-then-act --quick --rounds 1 --concurrency 4 --seed 7 --only duplicates-at-once
 page: report.html#at-most-one-effect.1
 
@@ -89,7 +89,7 @@ actual 4 effects in the books
 0.4973 s to 0.5501 s  duplicates-at-once#8  POST /orders by alice on replica 1  201
 0.5508 s to 0.5563 s  duplicates-at-once#9  POST /orders by alice on replica 0  201
 0.5568 s to 0.5614 s  duplicates-at-once#10  POST /orders by alice on replica 1  201
-replay: node dist/harness/cli/main.js replay reports/latest/report.json at-most-one-effect.2
+replay: node dist/harness/cli/main.js again reports/latest/report.json at-most-one-effect.2
 rerun: node dist/harness/cli/main.js run targets/zoo/check-then-act --quick --rounds 1 --concurrency 4 --seed 7 --only duplicates-at-once
 page: report.html#at-most-one-effect.2]]></failure>
     </testcase>
@@ -112,7 +112,7 @@ actual "9"
 0.4326 s to 0.4756 s  duplicates-at-once#1  POST /orders by alice on replica 0  201
 0.4326 s to 0.4787 s  duplicates-at-once#2  POST /orders by alice on replica 1  201
 debug: node dist/harness/cli/main.js again check-then-act --keep replay-is-identical.1
-replay: node dist/harness/cli/main.js replay reports/latest/report.json replay-is-identical.1
+replay: node dist/harness/cli/main.js again reports/latest/report.json replay-is-identical.1
 rerun: node dist/harness/cli/main.js run targets/zoo/check-then-act --quick --rounds 1 --concurrency 4 --seed 7 --only duplicates-at-once
 page: report.html#replay-is-identical.1
 
@@ -121,7 +121,7 @@ expected "10"
 actual "12"
 0.4970 s to 0.5408 s  duplicates-at-once#5  POST /orders by alice on replica 0  201
 0.4970 s to 0.5471 s  duplicates-at-once#6  POST /orders by alice on replica 1  201
-replay: node dist/harness/cli/main.js replay reports/latest/report.json replay-is-identical.2
+replay: node dist/harness/cli/main.js again reports/latest/report.json replay-is-identical.2
 rerun: node dist/harness/cli/main.js run targets/zoo/check-then-act --quick --rounds 1 --concurrency 4 --seed 7 --only duplicates-at-once
 page: report.html#replay-is-identical.2]]></failure>
     </testcase>
@@ -170,7 +170,7 @@ actual "9"
 0.4326 s to 0.4756 s  duplicates-at-once#1  POST /orders by alice on replica 0  201
 0.4818 s to 0.4887 s  duplicates-at-once#3  POST /orders by alice on replica 0  201
 debug: node dist/harness/cli/main.js again check-then-act --keep once-completed-always-completed.1
-replay: node dist/harness/cli/main.js replay reports/latest/report.json once-completed-always-completed.1
+replay: node dist/harness/cli/main.js again reports/latest/report.json once-completed-always-completed.1
 rerun: node dist/harness/cli/main.js run targets/zoo/check-then-act --quick --rounds 1 --concurrency 4 --seed 7 --only duplicates-at-once
 page: report.html#once-completed-always-completed.1
 
@@ -179,7 +179,7 @@ expected "10"
 actual "13"
 0.4970 s to 0.5408 s  duplicates-at-once#5  POST /orders by alice on replica 0  201
 0.5508 s to 0.5563 s  duplicates-at-once#9  POST /orders by alice on replica 0  201
-replay: node dist/harness/cli/main.js replay reports/latest/report.json once-completed-always-completed.2
+replay: node dist/harness/cli/main.js again reports/latest/report.json once-completed-always-completed.2
 rerun: node dist/harness/cli/main.js run targets/zoo/check-then-act --quick --rounds 1 --concurrency 4 --seed 7 --only duplicates-at-once
 page: report.html#once-completed-always-completed.2]]></failure>
     </testcase>
