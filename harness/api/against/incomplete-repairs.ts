@@ -4,8 +4,8 @@
  */
 import { grouped } from "../../core/grouped.ts";
 import { failingIn } from "../../journeys/judge/assessment.ts";
+import { beyond, isWithin } from "../../journeys/judge/compared-marks.ts";
 import { isSurplus } from "../../journeys/judge/differences.ts";
-import { isWithin } from "../../journeys/judge/harm-marks.ts";
 import { routeQuestions } from "../../journeys/judge/repeat-question.ts";
 import { writesOnce } from "../../journeys/judge/right-ends.ts";
 import { repeatHarmOf } from "../../journeys/judge/same-harm.ts";
@@ -54,7 +54,7 @@ function gainOf(group: RouteGroup, ofBase: readonly RouteGroup[]): string | unde
   const base = ofBase.find(({ name }) => name === group.name);
   if (base === undefined || group.facts.repeat === undefined) return undefined;
   const [now, before] = [repeatHarmOf(group), repeatHarmOf(base)];
-  const lost = before.marks.filter((one) => !isWithin([one], now.allMarks));
+  const lost = beyond(before.marks, now.allMarks);
   // A repeat also doubles less if the request no longer writes that table at all. That is no repair.
   const written = writesOnce(group).map(({ place }) => place);
   const places = [...new Set(lost.map(({ place }) => place))].filter((place) => written.includes(place));

@@ -3,14 +3,18 @@
  * tables, columns, and calls, and at least as large. Less is not the same: a transfer that doubles only its debit loses
  * money. A fault at a statement that the base lacks is compared with the base's other faults at statements.
  */
+import { grouped } from "../../core/grouped.ts";
 import { onceFor } from "../../core/once-for.ts";
 import type { RouteGroup, RouteTrial } from "../../model/run/route-group.ts";
+import { type Changes, differencesBetween } from "../../model/run/state-changes.ts";
 import { isSameDisturbance, isSameTrial, type TrialId, trialIdOf } from "../../model/run/trial-id.ts";
 import { placeOfWrong } from "../../model/run/wrong-place.ts";
 import { isWrong } from "./assessment.ts";
+import { hasAll, isWithin } from "./compared-marks.ts";
 import { assessmentsOf } from "./counted-trials.ts";
-import { isWithin, keepsAmounts, type Mark, marksOf } from "./harm-marks.ts";
+import { allMarksOf, type Mark, marksOf } from "./harm-marks.ts";
 import { writesOfRepeat, writesOnce } from "./right-ends.ts";
+import { bookingsIn } from "./roles/bookings.ts";
 import { effectsOfRepeat } from "./unanswered-repeat.ts";
 import { wrongPlacesOf } from "./wrong-places.ts";
 
@@ -37,20 +41,19 @@ const AT_CALL = /a call to /;
 /** A confirmation run replaces the first play of its trial. */
 export const outcomesOf = onceFor((group: RouteGroup): readonly Outcome[] =>
   [...assessmentsOf(group)].flatMap(([trial, assessment]): Outcome | [] => {
-    const { identity, start, isSecondPlay, isExplained, storedIn, slowPoll } = trial.end;
+    const { identity, start, isSecondPlay, isExplained, storedIn, slowPoll, bound, changes } = trial.end;
     const isRerun = (one: RouteTrial) => one.end.isSecondPlay && one.words === trial.words && one.story === trial.story;
     if (!identity || !isWrong(assessment) || isExplained || (!isSecondPlay && group.trials.some(isRerun))) return [];
     const { differences, response } = assessment.ifAllowed ?? assessment;
     const wrong = storedIn || slowPoll ? [] : wrongPlacesOf(assessment);
     const labels = [...wrong, ...(response?.level === "question" ? [`response: ${response.kind}`] : [])];
-    const marksAt = (...levels: string[]): readonly Mark[] => [
-      ...labels.map((name) => ({ place: placeOfWrong(name), name, size: 1 })),
-      ...marksOf(
-        group,
-        differences.flatMap(({ level, difference }) => (levels.includes(level) ? difference : [])),
-      ),
-    ];
-    const [marks, allMarks] = [marksAt("failure", "question"), marksAt("failure", "question", "note")];
+    const ofLabels = labels.map((name) => ({ place: placeOfWrong(name), name, size: 1 }));
+    // No baseline judges a trial with a bound, so its harm is what it books.
+    const booked = bookingHarmOf(group, bound ? changes : []);
+    const all = differences.map(({ difference }) => difference);
+    const counted = differences.flatMap(({ level, difference }) => (level === "note" ? [] : difference));
+    const marks = [...ofLabels, ...booked.marks, ...marksOf(group, counted)];
+    const allMarks = [...ofLabels, ...booked.allMarks, ...allMarksOf(group, all)];
     return { group, trial, id: trialIdOf(group.name, identity, start), wrong, marks, allMarks };
   }),
 );
@@ -66,7 +69,16 @@ export function distinctOutcomesOf(group: RouteGroup): readonly Outcome[] {
 }
 
 export function repeatHarmOf(group: RouteGroup): Harm {
-  return { group, marks: marksOf(group, effectsOfRepeat(group)), allMarks: marksOf(group, writesOfRepeat(group)) };
+  return { group, marks: marksOf(group, effectsOfRepeat(group)), allMarks: allMarksOf(group, writesOfRepeat(group)) };
+}
+
+/** The harm if these changes occur once too often, or get lost: their calls and booked amounts. */
+export function bookingHarmOf(group: RouteGroup, changes: Changes): Harm {
+  const [all, bookings] = [differencesBetween(changes, [], group.facts.varying), bookingsIn(group, changes)];
+  const booked = all.filter((one) =>
+    bookings.some(({ place, column }) => place === one.change.place && column === one.column),
+  );
+  return { group, marks: marksOf(group, booked), allMarks: allMarksOf(group, all) };
 }
 
 /** `ofBase` has the requests of the base. With `place`, only the harm to that table or call is compared. */
@@ -78,8 +90,10 @@ export function isOld(now: Outcome, ofBase: readonly RouteGroup[], place?: strin
   );
   // Chance decides how many requests of a burst take effect, and which of their updates get lost. So all plays count.
   if (now.trial.kind === "at-once") {
-    const shown = alike.flatMap(({ allMarks }) => allMarks);
-    return alike.length > 0 && isWithin(own.marks, shown, now.trial.sent.length - 1 || 1);
+    const coarse = own.marks.map(({ row: _, word: __, ...mark }) => mark);
+    const times = now.trial.sent.length - 1 || 1;
+    const isShown = (same: readonly Mark[]) => alike.some((before) => isWithin(same, before.allMarks, times));
+    return alike.length > 0 && [...grouped(coarse, ({ name }) => name).values()].every(isShown);
   }
   // A single play may have ended before all its harm was done.
   if (!now.trial.end.isSecondPlay) return alike.some((before) => isWithin(own.marks, before.allMarks));
@@ -88,10 +102,9 @@ export function isOld(now: Outcome, ofBase: readonly RouteGroup[], place?: strin
 
 /** The harm of the base counts only where the branch still writes. */
 export function isSameHarm(now: Harm, before: Harm): boolean {
-  const written = writesOnce(now.group).map(({ place }) => place);
-  const expected = before.marks.filter(({ place }) => written.includes(place));
-  const hasAll = expected.every(({ name }) => now.allMarks.some((one) => one.name === name));
-  return isWithin(now.marks, before.allMarks) && hasAll && keepsAmounts(now.allMarks, expected);
+  const isWritten = ({ place, column, row }: Mark): boolean =>
+    writesOnce(now.group).some((one) => one.place === place && (!row || column === undefined || column in one.cells));
+  return isWithin(now.marks, before.allMarks) && hasAll(now.allMarks, before.marks.filter(isWritten));
 }
 
 /** Whether a fault now does its harm to a client that sent one request, while the other harm needed a retry. */

@@ -1,4 +1,4 @@
-/** Chooses which difference and which amount a message names. Neither choice changes a verdict. */
+/** Chooses which difference and which amount a message names. */
 
 import type { ConfirmedTrial } from "../../../model/run/recipe.ts";
 import type { RouteGroup } from "../../../model/run/route-group.ts";
@@ -52,10 +52,15 @@ export function mainDifference(worst: StateDifference, all: readonly StateDiffer
 
 /** The column of a new row, or the field of a call, that a message may quote as its amount. */
 export function shownAmountIn(group: RouteGroup, difference: StateDifference): string | undefined {
+  return difference.change.kind === "call" ? amountIn(group, difference) : amountsIn(group, difference)[0];
+}
+
+/** All columns of a new row, or fields of a call, that hold an amount. The likeliest comes first. */
+export function amountsIn(group: RouteGroup, difference: StateDifference): readonly string[] {
   const { change } = difference;
   const likeliest = amountIn(group, difference);
-  if (change.kind === "call") return likeliest;
-  return [likeliest ?? [], quantitiesIn(group, change)].flat().find((column) => {
+  return [...new Set([likeliest ?? [], quantitiesIn(group, change)].flat())].filter((column) => {
+    if (change.kind === "call" && column === likeliest) return true;
     if (isNamedAsCode(column) || JOINED_CODE.test(column)) return false;
     if (isNamedAsQuantity(column) || isKnownQuantity(group, `${change.place}.${column}`)) return true;
     const cells = { [column]: change.cells[column] ?? null };
