@@ -46,7 +46,8 @@ test.each<[string, Edits, string]>([
     "pay refund",
   ],
   ["a new table", { "2.sql": "create table unused (id int references users)" }, ""],
-  ["an index whose table is unknown", { "2.sql": "alter table users add x int; drop index one;" }, "join +"],
+  ["a dropped index whose table is unknown", { "2.sql": "alter table users add x int; drop index one;" }, "all"],
+  ["a new type", { "2.sql": "alter table users add x int; create type size as enum ('s');" }, "join +"],
   [
     "a function of the database",
     { "2.sql": "create function f() as $$ begin; update users set x = 1; end $$;" },
@@ -113,8 +114,8 @@ test("the shell's `test` in an install command is not the npm script", () => {
 });
 
 test.each<[Edits, string]>([
-  [{ "2.sql": "drop index one;" }, "2.sql (the tables of `drop index one` are unknown)"],
-  [{ "migrations/2.py": 'op.drop_index("one")' }, "migrations/2.py (the tables of `op.drop_index(one)` are unknown)"],
+  [{ "2.sql": "create sequence one;" }, "2.sql (the tables of `create sequence one` are unknown)"],
+  [{ "migrations/2.py": 'op.execute("one")' }, "migrations/2.py (the tables of `op.execute(one)` are unknown)"],
   [{ "package-lock.json": "{}" }, "package-lock.json"],
   [{ "app.js": ["read(", "use(once); load("] }, "app.js:1 (used at the start)"],
 ])("the first pass for %j names its cause once", (edits, cause) => {
@@ -156,4 +157,12 @@ app.post("/ship", async () => { /*@ship*/ try { send(); } catch { (await import(
     "smoke.js": `import { undo } from "./steps.js";\n${files["smoke.js"]}`,
   };
   expect(selectedAfter({ ...project, files: own }, { "steps.js": ["1", "2"] })).toBe("ship +");
+});
+
+test("a removed write also selects the routes that use its table, and a changed write does not", () => {
+  const insert = 'sql("insert into payments (id) values (1)");';
+  const app = `post("/join", () => { /*@join*/ ${insert} done(); }); serve(() => { /*@pay,ship,refund*/ });`;
+  const own = { ...project, files: { ...files, "app.js": app } };
+  expect(selectedAfter(own, { "app.js": [insert, ""] })).toBe("join pay refund");
+  expect(selectedAfter(own, { "app.js": ["values (1)", "values (2)"] })).toBe("join");
 });

@@ -132,7 +132,11 @@ test.each<[string, Edits, string]>([
   ["a setting", { "shop/settings.py": ['"once.Middleware", ', ""] }, "+"],
   ["a new setting", { "shop/settings.py": ["MIDDLEWARE", "ATOMIC_REQUESTS = False\nMIDDLEWARE"] }, "+"],
   ["a migration", migration('RemoveConstraint(model_name="parcel", name="one")'), "ship"],
-  ["a migration with an unknown table", migration('AddField(model_name="parcel"), RunSQL("drop index one")'), "ship +"],
+  [
+    "a migration with an unknown table",
+    migration('AddField(model_name="parcel"), RunSQL("create sequence one")'),
+    "ship +",
+  ],
 ])("a change of %s selects the routes that depend on it", (_, edits, selected) => {
   expect(selectedAfter(project, edits)).toBe(selected);
 });

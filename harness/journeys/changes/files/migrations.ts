@@ -26,6 +26,8 @@ const IS_SQL = /^\s*(create|alter|drop|insert|update|delete|truncate|do|set|sele
  */
 const ON_TABLES =
   /^((create|alter|drop)\s+(unlogged\s+)?table|(create|drop)\s+(unique\s+|or\s+replace\s+)?(index|trigger)|insert|update|delete|truncate)\b/i;
+/** Such a statement may take a guard away, such as a unique index. Only the races of a whole run show that. */
+const REMOVES = /(?<![a-z])(drop|remove|replace|disable)/i;
 const HARMLESS = /^(begin|commit|start\s+transaction)\s*;?$|^comment\s+on\b/i;
 
 export function isMigration(file: string): boolean {
@@ -68,13 +70,19 @@ export function onlyListsMigrations(file: string, { changes }: ProjectCode): boo
 export function concernOfMigration(file: string, evidence: Evidence): Concern {
   const touched = touchedBy(file, evidence.code, evidence.tables);
   if (touched === undefined) return unplaced(file, "not parsed");
-  const unclear = touched.find(({ tables, isPartial }) => isPartial || tables.length === 0)?.statement;
+  const open = touched.flatMap(({ statement, tables, isPartial }) =>
+    isPartial || tables.length === 0 ? statement : [],
+  );
+  const removal = open.find((statement) => REMOVES.test(statement));
+  const unclear = removal ?? open[0];
   const tables = [...new Set(touched.flatMap((one) => one.tables))];
   const shown = unclear && unclear.length > SHOWN_LENGTH ? `${unclear.slice(0, SHOWN_LENGTH)}…` : unclear;
+  const unknown = `the tables of \`${shown}\` are unknown`;
+  if (removal !== undefined) return { change: file, requests: evidence.requests, tie: `and ${unknown}` };
   const tie = `which changes ${tables.length > TABLES_SHOWN_MAX ? "its tables" : tables.join(", ")}`;
   return {
     ...concernOfTables({ change: file, tie }, tables, evidence),
-    ...(shown !== undefined && { firstPass: `the tables of \`${shown}\` are unknown` }),
+    ...(shown !== undefined && { firstPass: unknown }),
   };
 }
 

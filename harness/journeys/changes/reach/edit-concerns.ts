@@ -1,7 +1,8 @@
 /**
  * Selects the routes for one edit of the service's code.
  *
- * 1. An edit in a function that ran selects the requests that ran it, and those whose error handling calls it.
+ * 1. An edit in a function that ran selects the requests that ran it, and those whose error handling calls it. If it
+ *    removes the last write to a table, it also selects the requests that use that table.
  * 2. Any other edit selects the requests that ran its file, and those that ran a function which uses its name.
  * 3. It also gives each route the first pass if start-up code or a library may use it, or if it selects nothing.
  *
@@ -12,6 +13,7 @@ import { declaredRoutesOf, hasWord, matchingRequests } from "../syntax/declared-
 import type { Edit } from "../syntax/edits.ts";
 import { isPython } from "../syntax/languages.ts";
 import { functionsIn, nodesAround, nodesIn, type SyntaxNode, scopeOf } from "../syntax/syntax-node.ts";
+import { sqlIn } from "../unrun/sql-texts.ts";
 import { type Concern, type Evidence, unplaced } from "./evidence.ts";
 import { isOnErrorPath, isRegistered, mayHandleErrors, onlyLogs, tablesDefinedBy } from "./roles.ts";
 import { concernOfTables, requestsUsing, stringsIn, tablesInSql } from "./tables.ts";
@@ -31,7 +33,8 @@ export function concernsOfEdit(edit: Edit, evidence: Evidence): readonly Concern
   const { runs } = evidence;
   const change = placeOf(node);
   const scope = scopeThatRan(node, evidence);
-  if (!runs.isOfStart(scope)) return concernsOfFunction(change, scope, evidence);
+  if (!runs.isOfStart(scope))
+    return [...concernsOfFunction(change, scope, evidence), concernOfLostWrites(edit, scope, evidence)];
   const outer = outsideFunctions(node, scope);
   const inside = { change, requests: functionsIn(node).flatMap((one) => runs.requestsOf(one)) };
   const tables = outer.slice(0, 1).flatMap((one) => tablesDefinedBy(one, evidence.tables));
@@ -60,6 +63,18 @@ function concernsOfFunction(change: string, ran: SyntaxNode, evidence: Evidence)
     },
     ...(mayHandleErrors(ran) ? [unplaced(change, "it handles errors")] : []),
   ];
+}
+
+/** Another route may rely on rows that the function no longer writes, such as the one that it locks. */
+function concernOfLostWrites({ kind, node, was }: Edit, ran: SyntaxNode, evidence: Evidence): Concern {
+  const writtenBy = (code: SyntaxNode | undefined) =>
+    (code ? stringsIn(code) : []).flatMap((text) => sqlIn(`"${text}"`) ?? []);
+  const lost = writtenBy(kind === "removed" ? node : was).filter((table) => !writtenBy(ran).includes(table));
+  return {
+    change: placeOf(node),
+    requests: requestsUsing(lost, evidence),
+    tie: `which no longer writes ${lost.join(", ")}`,
+  };
 }
 
 function concernsOutside(edit: Edit, scope: SyntaxNode, own: Concern, evidence: Evidence): readonly Concern[] {
