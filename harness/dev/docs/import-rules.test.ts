@@ -39,6 +39,8 @@ const FORBIDDEN = [
   ["harness/journeys/plans", "../play/play.ts"],
   ["harness/journeys/plans", "node:timers/promises"],
   ["harness/journeys/trials", "../judge/policy.ts"],
+  ["harness/journeys/trials/schedule", "../../resume/milestones.ts"],
+  ["harness/journeys/trials/columns", "../../resume/milestones.ts"],
   ["harness/journeys/judge", "node:fs"],
   ["harness/journeys/judge", "../play/play.ts"],
   ["harness/journeys/advice", "../play/play.ts"],
