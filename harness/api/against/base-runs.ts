@@ -12,7 +12,7 @@ import { WIND_DOWN_MS } from "../../operations/run/budget.ts";
 import { reportOf } from "../reports/run-report.ts";
 import { shownPath } from "../reports/shown-path.ts";
 import type { Present } from "../resume/run-inputs.ts";
-import { run, unwrapped } from "../run/engine.ts";
+import { run } from "../run/engine.ts";
 import { ONLY_PROGRESS } from "../run/only-progress.ts";
 import { withRoutesInCode } from "../run/routes-in-code.ts";
 import type { RunOptions } from "../run/run-options.ts";
@@ -79,7 +79,7 @@ export class BaseRuns implements AsyncDisposable {
 
   /** Returns the reason if the base has no result. The result may have more trials than `tests` ask for. */
   play(tests: TestChoice, branch: Judged): Promise<Judged | string> {
-    return this.#play(unwrapped(tests), branch).catch((error: unknown) => {
+    return this.#play(tests, branch).catch((error: unknown) => {
       this.#kept?.build.forget();
       return whyNotStarted(error, this.#part.target, this.#options);
     });

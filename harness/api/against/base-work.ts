@@ -8,13 +8,13 @@ import { guessedKeyQuestions } from "../../model/judging/guessed-keys.ts";
 import type { Judgement } from "../../model/judging/judgement.ts";
 import type { SavedTrial } from "../../model/run/route-choice.ts";
 import { type RouteGroup, routeGroupsIn } from "../../model/run/route-group.ts";
-import type { Scenario } from "../../model/run/scenario.ts";
 import type { SituationId } from "../../model/run/scorecard.ts";
+import { isOfScenarios, type TestChoice } from "../../model/run/test-choice.ts";
 import { situationOfTrial } from "../../model/run/trial-situation.ts";
 import type { KnownFile } from "../../report/known-file.ts";
 import { isKnownIn } from "../../report/known-routes.ts";
 import type { Report } from "../../report/report.ts";
-import { recheckScenario, savedTrialOf } from "../failures/saved-failures.ts";
+import { recheckChoice, savedTrialOf } from "../failures/saved-failures.ts";
 
 export interface Judged {
   readonly judgement: Judgement;
@@ -25,8 +25,8 @@ export interface Judged {
 const TIMES = 2;
 
 export interface Wanted {
-  /** The scenarios of the branch's run. */
-  readonly scenarios: readonly Scenario[];
+  /** The tests of the branch's run. */
+  readonly tests: TestChoice;
   readonly known: readonly KnownFile[];
   /** The routes whose repeats and states the base must show. */
   readonly unsaved: readonly string[];
@@ -36,15 +36,14 @@ export interface Wanted {
 
 export async function baseWorkOf(
   { judgement, report }: Judged,
-  { scenarios, known, unsaved, repeated }: Wanted,
-): Promise<readonly Scenario[]> {
+  { tests, known, unsaved, repeated }: Wanted,
+): Promise<TestChoice> {
   // The question about a provider's keys does not say which scenario has raised it.
   const asksAboutKeys = guessedKeyQuestions(judgement.history).length > 0;
   const open = report.scenarios.flatMap(({ id, verdict }) =>
     verdict === "fail" || verdict === "inconclusive" || (asksAboutKeys && verdict === "pass") ? id : [],
   );
-  if (!judgement.history.run?.groupKinds?.includes("journey"))
-    return open.length > 0 ? scenarios.filter(({ id }) => open.includes(id)) : scenarios.slice(0, 1);
+  if (isOfScenarios(tests)) return open.length > 0 ? tests.filter(({ id }) => open.includes(id)) : tests.slice(0, 1);
   const groups = routeGroupsIn(judgement.history.scenarios);
   const violations = report.invariants.flatMap((one) => (one.level === "must" ? one.violations : []));
   const trials = violations.flatMap((one) => (!isKnownIn(known, one) && savedTrialOf(one, report, groups)) || []);
@@ -81,7 +80,7 @@ export async function baseWorkOf(
     journeys: [...new Set([...selections, ...groups.map(({ facts }) => facts)].map(({ journey }) => journey))],
     times: TIMES,
   };
-  return await recheckScenario(again, checks);
+  return await recheckChoice(again, checks);
 }
 
 function sitesOf({ request, plan }: SavedTrial, groups: readonly RouteGroup[]): readonly string[] {

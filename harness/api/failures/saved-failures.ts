@@ -4,7 +4,6 @@ import { isGenerated } from "../../model/run/generated-plan.ts";
 import type { ConfirmedTrial } from "../../model/run/recipe.ts";
 import type { RouteChoice, SavedFailures, SavedTrial } from "../../model/run/route-choice.ts";
 import { type RouteGroup, routeGroupsIn } from "../../model/run/route-group.ts";
-import { JOURNEY } from "../../model/run/test-choice.ts";
 import { cellsOfViolation } from "../../report/failure-cells.ts";
 import type { Report, ReportedViolation } from "../../report/report.ts";
 import { toldCauses } from "../../report/reporters/failures/told-causes.ts";
@@ -79,8 +78,4 @@ export function savedTrialOf(
     facts: { journey },
   } = found.group;
   return { journey, route, request, partners, plan, name, wrong, cells: cellsOfViolation(report, violation) };
-}
-
-export async function recheckScenario(again: SavedFailures, checks: readonly string[]) {
-  return [{ ...JOURNEY, plan: () => [], chosen: await recheckChoice(again, checks) }];
 }

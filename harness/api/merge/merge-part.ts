@@ -89,7 +89,7 @@ function judgementOf(starts: readonly JudgedStart[], scenarios: readonly Counted
       return `shard ${shardText(shard)} failed, as ${report} shows, but its history no longer has the evidence`;
     }),
   ];
-  // Failed starts come first, because `replay` uses the sizes of the first history.
+  // Failed starts come first, because `again` uses the sizes of the first history.
   const failed = starts.filter(({ judgement }) => judgement?.result === "fail");
   const histories = [...new Set([...failed, ...best])].flatMap(({ judgement }) => judgement?.history ?? []);
   const hasFailed = failed.length + lost.length > 0;

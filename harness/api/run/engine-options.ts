@@ -61,7 +61,6 @@ function replaySettingsOf(
   return {
     source,
     digest: digestOf(target),
-    digestCovers: "written",
     size: {
       seed,
       rounds,

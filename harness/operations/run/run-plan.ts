@@ -25,8 +25,8 @@ export function planOf(scenario: Scenario, context: PlanContext): Plan {
 }
 
 /**
- * Turns off quick mode when only one scenario runs, so that it gets all its faults. `again` needs this, because an
- * older version's quick run may have failed at a fault that quick mode now skips.
+ * Turns off quick mode when only one scenario runs, so that it gets all its faults. `again` needs this to reach the
+ * fault of any saved failure.
  */
 export function sizeFor(scenarios: readonly Scenario[], size: RunSize): RunSize {
   return scenarios.length > 1 ? size : { ...size, takesTurns: false };
