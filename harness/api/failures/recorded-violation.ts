@@ -22,7 +22,6 @@ export interface RecordedViolation {
   readonly report: Report;
   readonly recipe: ReplaySettings;
   readonly violation: ReportedViolation;
-  readonly scenario: { readonly id: string };
   /** The scenario of the violation, or its routes. */
   readonly tests: TestChoice;
   /** Only the steps that reproduce the failure (its recipe). Set for the failure of a group or a route that has one. */
@@ -65,8 +64,7 @@ export async function recordedViolation(path: string, id: string, again: GivenAg
   const notes = versionNotes(report);
   const scenario = scenarios.find((one) => one.id === violation.scenario);
   const tests = scenario && !violation.isOfJourney ? [scenario] : await routeChoiceOf(violation);
-  if (!target.isRelated || violation.isOfJourney)
-    return { report, recipe, violation, tests, scenario: { id: violation.scenario }, target, notes };
+  if (!target.isRelated || violation.isOfJourney) return { report, recipe, violation, tests, target, notes };
   // Drops the interleaving, because in a group it cannot be judged without the baseline trials.
   const { order: _, ...whole } = violation;
   const ofRecipe = groupRecipeOf(report, id, scenario);
@@ -75,7 +73,6 @@ export async function recordedViolation(path: string, id: string, again: GivenAg
     recipe,
     violation: whole,
     tests,
-    scenario: { id: violation.scenario },
     target,
     notes,
     ...(ofRecipe && { ofRecipe }),

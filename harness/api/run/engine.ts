@@ -19,4 +19,4 @@ export function unwrapped(tests: TestChoice): TestChoice {
   return (isOfScenarios(tests) && tests[0]?.chosen) || tests;
 }
 
-export type { RunningEnvironments, RunOptions } from "./run-options.ts";
+export type { RunOptions } from "./run-options.ts";

@@ -292,8 +292,6 @@ export type Step =
       /** Runs only this group, with its baselines and the given trials. */
       readonly only?: { readonly group: string; readonly trials: readonly TrialPlan[] };
       readonly search?: GroupSearch;
-      /** Only for journeys: selects the routes to test. Default: all routes. */
-      readonly chosen?: RouteChoice;
     }
   /**
    * Runs one client per attempt, concurrently. Each retries until it gets a final response, and obeys `Retry-After`.

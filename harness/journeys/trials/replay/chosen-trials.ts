@@ -4,7 +4,7 @@
  */
 
 import { Failure } from "../../../core/fail.ts";
-import type { RelatedStep } from "../../../model/run/scenario.ts";
+import type { RouteChoice } from "../../../model/run/route-choice.ts";
 import type { TrialPlan } from "../../../model/run/trial-plan.ts";
 import { membersIn } from "../../../model/run/trial-steps.ts";
 import { hasKill, isInJob } from "../../play/findings.ts";
@@ -30,7 +30,7 @@ import { prepareKeyTrials } from "./key-trials.ts";
 
 export async function playRecipe(
   journey: JourneyRun,
-  { group, trials }: NonNullable<RelatedStep["only"]>,
+  { group, trials }: NonNullable<RouteChoice["only"]>,
 ): Promise<void> {
   await recoverByRestarts(journey, await journey.record(({ name }) => name === group));
   const route = journey.routes.get(group);
