@@ -6,7 +6,6 @@ import { warn } from "../core/warning.ts";
 import { isGenerated } from "../model/run/generated-plan.ts";
 import type { JourneyFuzz, RouteChoice } from "../model/run/route-choice.ts";
 import type { RouteGroup } from "../model/run/route-group.ts";
-import { routeEvent } from "../model/run/stored-route.ts";
 import { TrialTraces } from "../service/trace/trial-traces.ts";
 import type { JourneyContext } from "./journey-context.ts";
 import { RestorableTarget } from "./play/service/restorable-target.ts";
@@ -127,7 +126,7 @@ export async function runJourneys(chosen: RouteChoice, service: JourneyContext, 
       changed.update(isDone);
       for (const group of all.filter(({ facts }) => changed.isSelected(facts.route))) {
         groups.push(group);
-        service.journal.record(routeEvent(group, scenario, service.now()));
+        service.journal.record({ type: "related", at: service.now(), scenario, group });
       }
     };
     // On an interrupt, save the results at once, without waiting for a slow trial or shutdown.

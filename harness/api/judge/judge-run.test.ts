@@ -4,7 +4,6 @@ import { group as routeGroup, row } from "../../dev/testing/trial-sketch.ts";
 import { historyOf } from "../../history/history-builder.ts";
 import type { Event } from "../../model/run/event.ts";
 import type { RouteFacts } from "../../model/run/route-facts.ts";
-import { routeEvent } from "../../model/run/stored-route.ts";
 import { judgeRun } from "./judge-run.ts";
 
 /** The verdict of a journey whose only route has baselines, but no trial. */
@@ -18,7 +17,7 @@ function withoutTrials(facts: Partial<RouteFacts>) {
       (event): Event =>
         event.type === "run" ? { ...event, run: { ...event.run, isRelated: true, groupKinds: ["journey"] } } : event,
     )
-    .toSpliced(-2, 0, routeEvent(group, SCENARIO, 30_000));
+    .toSpliced(-2, 0, { type: "related", at: 30_000, scenario: SCENARIO, group });
   return judgeRun(historyOf(events)).scenarios[0];
 }
 

@@ -7,7 +7,7 @@ import { jsonReport } from "../../report/reporters/json.ts";
 import { markdownReport } from "../../report/reporters/markdown/markdown.ts";
 import { runSummaryOf, SUMMARY, summaryText } from "../../report/reporters/run-summary.ts";
 import { type Reporter, writeReportFiles } from "./report-files.ts";
-import { removeOlderScripts, scriptFilesOf } from "./script-files.ts";
+import { removeStaleScripts, scriptFilesOf } from "./script-files.ts";
 
 export const PAGE = "report.html";
 
@@ -24,7 +24,7 @@ export function saveReports(
 }
 
 export async function saveReportsWith(report: Report, directory: string, page: Reporter, json?: string): Promise<void> {
-  await removeOlderScripts(report, directory);
+  await removeStaleScripts(report, directory);
   await writeReportFiles(directory, {
     [SUMMARY]: () => summaryText(runSummaryOf(report)),
     "report.json": () => json ?? jsonReport(report),

@@ -18,7 +18,7 @@ export function scriptFilesOf(report: Report): Readonly<Record<string, string>> 
  * Deletes the old reproduction scripts if the new report has its own, so that they do not mix. Keeps them after a
  * passing run, so that the user can check that they now pass too.
  */
-export async function removeOlderScripts(report: Report, directory: string): Promise<void> {
+export async function removeStaleScripts(report: Report, directory: string): Promise<void> {
   if (Object.keys(scriptFilesOf(report)).length === 0) return;
   try {
     for (const name of (await readdir(directory)).filter((one) => /^reproduce-.*\.mjs$/.test(one)))

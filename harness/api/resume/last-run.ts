@@ -62,7 +62,7 @@ export function lastRunIn(directory: string): LastRun | { readonly whyNot: strin
   if (last) return { entry: last, routes, bytes };
   return existsSync(join(directory, RUN_MARKS.history))
     ? {
-        whyNot: `the last run in ${shownPath(directory)} saved no progress. It ended too early, or an older release made it`,
+        whyNot: `the last run in ${shownPath(directory)} saved no progress. It ended too early, or another version made it`,
       }
     : { whyNot: `${shownPath(directory)} has no earlier run. If that is elsewhere, give its --report-dir` };
 }

@@ -216,7 +216,7 @@ test.each([
 test("a folder without progress says why", async () => {
   const { run, root } = await project();
   rmSync(join(root, PROGRESS));
-  expect(await run()).toMatchObject(anew("an older release"));
+  expect(await run()).toMatchObject(anew("saved no progress"));
   for (const name of [PROGRESS, "out/history.ndjson"]) rmSync(join(root, name));
   expect(await run()).toMatchObject(anew("has no earlier run"));
 });

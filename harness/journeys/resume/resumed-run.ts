@@ -3,7 +3,6 @@
 import { addAbortListener } from "node:events";
 import type { RouteGroup } from "../../model/run/route-group.ts";
 import type { ProgressLog } from "../../model/run/saved-progress.ts";
-import { routeEvent } from "../../model/run/stored-route.ts";
 import type { TrialTraces } from "../../service/trace/trial-traces.ts";
 import type { JourneyContext } from "../journey-context.ts";
 import { withQuestionedLines } from "../trials/columns/retry/journey-lines.ts";
@@ -43,7 +42,7 @@ export class ResumedRun implements Disposable {
     this.#listener = addAbortListener(signal, () => {
       for (const name of this.#waiting)
         for (const group of this.#routesOf(name, new Agenda(keyChecks, undefined)).addedTo([], false))
-          journal.record(routeEvent(group, service.scenario, now()));
+          journal.record({ type: "related", at: now(), scenario: service.scenario, group });
     });
   }
 

@@ -12,7 +12,6 @@ import type { RouteChoice } from "../../../model/run/route-choice.ts";
 import { sharesOf } from "../../../model/run/route-deal.ts";
 import type { RouteGroup } from "../../../model/run/route-group.ts";
 import { SITUATION_IDS } from "../../../model/run/scorecard.ts";
-import { groupFromStored, routeEvent } from "../../../model/run/stored-route.ts";
 import type { RunningWorker, WorkerMessage } from "../../../model/run/workers.ts";
 import { keepToken } from "../../../model/target/secrets.ts";
 import type { JourneyRequest } from "../../record/journey-requests.ts";
@@ -140,7 +139,7 @@ export class WorkerPool {
     switch (message.type) {
       case "event": {
         const { event } = message;
-        if (event.type === "related") this.#keep(groupFromStored(event.group) as RouteGroup);
+        if (event.type === "related") this.#keep(event.group as RouteGroup);
         else if (event.type === "scenario") agenda.keyChecks.adoptState(event);
         else service.workers?.record(event);
         return;
@@ -174,7 +173,7 @@ export class WorkerPool {
     const { lostRoutes: _, untestedJobs: __, suiteGaps: ___, notReplayed: ____, ...facts } = ofWorker;
     const group = { ...rest, facts };
     this.#groups.set(group.name, group);
-    if (this.#isSaved) journal.record(routeEvent(group, scenario, now()));
+    if (this.#isSaved) journal.record({ type: "related", at: now(), scenario, group });
   }
 }
 
