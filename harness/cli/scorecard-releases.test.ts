@@ -51,7 +51,7 @@ describe.each([
     "the known failures in %s are read whole, and still match their run",
     async (folder) => {
       const known = (await knownFiles([], await readTarget(join(KEPT, folder, "target.yaml")))) ?? [];
-      expect(known).toMatchObject([await jsonAt(join(KEPT, folder, "known.json"))]);
+      expect(known).toMatchObject([{ ...(await jsonAt(join(KEPT, folder, "known.json"))), format: 2 }]);
       const { report } = await storedRun(await unpacked(join(KEPT, folder), "history.ndjson"));
       expect(comparedWith(report, known)).toMatchObject({ result: "pass", new: [], fixed: [] });
     },

@@ -8,7 +8,7 @@ import type { ReportedRoute } from "./reported-route.ts";
 
 type Untested = NonNullable<NonNullable<Report["known"]>["untested"]>;
 
-export function coverageOf({ routes = [] }: Report): NonNullable<KnownFile["routes"]> {
+export function coverageOf({ routes = [] }: Report): KnownFile["routes"] {
   if (routes.every(({ trials }) => trials === undefined)) return {};
   return Object.fromEntries(routes.map((row) => [row.route, { tested: testedCellsOf(row), writes: row.writes ?? [] }]));
 }
@@ -34,9 +34,9 @@ export function newlyUntested({ routes = [] }: Report, files: readonly KnownFile
 
 function lostCellsOf(row: ReportedRoute, files: readonly KnownFile[]): Untested {
   const { route, cells, isUnreached, reason = "not tested" } = row;
-  const saved = files.flatMap(({ routes }) => routes?.[route] ?? []);
+  const saved = files.flatMap(({ routes }) => routes[route] ?? []);
   const before = saved.flatMap(({ tested }) => tested);
-  const isNewInCode = isUnreached && saved.length === 0 && files.some(({ routes }) => routes);
+  const isNewInCode = isUnreached && saved.length === 0 && files.some(({ routes }) => Object.keys(routes).length > 0);
   if (cells === undefined) return before.length > 0 || isNewInCode ? [{ route, cells: [], reason }] : [];
   const known = knownDoubtsOf(row, files).map((one) => one.reason);
   const lost = cells.filter(({ situation }) => before.includes(situation) && !testedCellsOf(row).includes(situation));

@@ -10,8 +10,6 @@ export type Defect = NonNullable<Report["known"]>["new"][number];
 export interface Seen extends Defect {
   /** The harm of this violation, which may differ from the harm of its cause. */
   readonly harm?: string | undefined;
-  /** The name of the defect's route in an earlier release. */
-  readonly formerName?: string | undefined;
   /** For a race between two routes: the other route. An earlier run may have saved this defect under that route. */
   readonly partner?: string | undefined;
   /** A known failure with `trials` can identify this defect. */
@@ -62,7 +60,6 @@ export function defectsOnRoute({ invariant, scenario, route, harm }: RouteViolat
     invariant,
     scenario,
     operation: route?.name,
-    ...(route?.alias !== undefined && { formerName: route.alias }),
     partner: route?.identity?.partner,
     place,
     harm,
@@ -95,7 +92,7 @@ export function partsOf({
 }
 
 /**
- * Whether a current defect matches a known one. Releases group violations differently, so a different cause matters
+ * Whether a current defect matches a known one. Runs can group violations differently, so a different cause matters
  * only if the violation's own harm differs too.
  */
 export function isSame(now: Seen, then: Seen): boolean {
@@ -113,7 +110,7 @@ export function isSameDeed(one: Seen, other: Seen): boolean {
   return (
     one.invariant === other.invariant &&
     one.scenario === other.scenario &&
-    (isAlike(one.operation, other.operation, one.formerName ?? other.formerName) ||
+    (isAlike(one.operation, other.operation) ||
       isAlike(one.partner ?? one.operation, other.partner ?? other.operation)) &&
     isAlike(one.place, other.place) &&
     isAlike(one.differs, other.differs) &&
@@ -121,9 +118,9 @@ export function isSameDeed(one: Seen, other: Seen): boolean {
   );
 }
 
-/** A missing value matches anything. Older reports lack the operation, and unlisted violations also lack the cause. */
-function isAlike(one: string | undefined, other: string | undefined, formerName?: string): boolean {
-  return one === undefined || other === undefined || one === other || [one, other].includes(formerName ?? "");
+/** A missing value matches anything. A violation that its report does not list has no operation and no cause. */
+function isAlike(one: string | undefined, other: string | undefined): boolean {
+  return one === undefined || other === undefined || one === other;
 }
 
 export function isTestedIn(report: Report, defect: Defect): boolean {
@@ -140,10 +137,10 @@ function isTested({ routes }: Report, { operation }: Defect): boolean {
 }
 
 export function isChecked({ checked }: Pick<KnownFile, "checked">, { scenario, invariant }: Defect): boolean {
-  return checked === undefined || (checked.invariants.includes(invariant) && checked.scenarios.includes(scenario));
+  return checked === "all" || (checked.invariants.includes(invariant) && checked.scenarios.includes(scenario));
 }
 
-export function checkedIn({ invariants, scenarios }: Report): KnownFile["checked"] {
+export function checkedIn({ invariants, scenarios }: Report): Exclude<KnownFile["checked"], "all"> {
   return { invariants: idsOf(invariants, "pass", "fail", "inconclusive"), scenarios: idsOf(scenarios, "pass", "fail") };
 }
 

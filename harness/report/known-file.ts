@@ -1,13 +1,18 @@
 /** The short file for `--known`. It has one line for each accepted failure, so that people can review it. */
 import { z } from "zod";
 import { TRIAL_FAMILIES } from "../model/run/trial-identity.ts";
+import { upgradedKnownFile } from "./upgrade/known-file.ts";
+
+export const KNOWN_FORMAT = 2;
 
 const names = z.array(z.string());
 
-export const knownFileSchema = z.strictObject({
-  format: z.literal(1),
+const knownFile = z.strictObject({
+  format: z.literal(KNOWN_FORMAT),
   failures: z.array(
     z.strictObject({
+      /** A free-text note, such as a ticket number. It comes first, so that reviewers see it. */
+      note: z.string().optional(),
       invariant: z.string(),
       /** If absent, the entry covers every operation. */
       operation: z.string().optional(),
@@ -31,30 +36,31 @@ export const knownFileSchema = z.strictObject({
       scenarios: names,
       /** The id of the finding that the entry belongs to. It only groups entries, and accepts nothing. */
       finding: z.string().optional(),
-      /** A free-text note, such as a ticket number. */
-      note: z.string().optional(),
     }),
   ),
   /**
    * By route: the trials that ran and are similar to its known failures. If one that passed then fails now, the failure
-   * is new. If absent, all trials count as run.
+   * is new. For a route that is not listed, all trials count as run.
    */
-  tried: z.record(z.string(), names).optional(),
-  /** By route of a journey: its scorecard cells that had trials, and the tables that it wrote. Left out by older releases. */
-  routes: z.record(z.string(), z.strictObject({ tested: names, writes: names })).optional(),
+  tried: z.record(z.string(), names),
+  /** By route of a journey: its scorecard cells that had trials, and the tables that it wrote. */
+  routes: z.record(z.string(), z.strictObject({ tested: names, writes: names })),
   /** The scenarios that are allowed to be inconclusive, and the accepted reasons for an inconclusive run. */
-  inconclusive: z.strictObject({ scenarios: names, reasons: names }).optional(),
-  /** The invariants and scenarios that the earlier runs checked. If absent, all count as checked. */
-  checked: z.strictObject({ invariants: names, scenarios: names }).optional(),
+  inconclusive: z.strictObject({ scenarios: names, reasons: names }),
+  /** The invariants and scenarios that the earlier runs checked. */
+  checked: z.union([z.literal("all"), z.strictObject({ invariants: names, scenarios: names })]),
 });
 
-export type KnownFile = z.output<typeof knownFileSchema>;
+/** Reads a file of any format as today's. */
+export const knownFileSchema = z.preprocess(upgradedKnownFile, knownFile);
+
+export type KnownFile = z.output<typeof knownFile>;
 
 export type KnownFailure = KnownFile["failures"][number];
 
 export function knownFileText(file: KnownFile): string {
   const parts = Object.entries(file).map(([name, value]) => {
-    const routes = Object.entries(value ?? {}).map(([route, all]) => `${oneLine(route)}: ${oneLine(all)}`);
+    const routes = Object.entries(value).map(([route, all]) => `${oneLine(route)}: ${oneLine(all)}`);
     if (name === "tried" || name === "routes") return `  "${name}": ${inLines(routes, "{}")}`;
     return `  "${name}": ${Array.isArray(value) ? inLines(value.map(oneLine), "[]") : oneLine(value)}`;
   });

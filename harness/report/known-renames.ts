@@ -66,8 +66,8 @@ export function withRenames(given: readonly KnownFile[], routes: readonly RouteT
 function bestRename(files: readonly KnownFile[], today: RouteToday): Rename | undefined {
   const { route, writes } = today;
   const before = tablesOf(route, files);
-  // If a known file lacks `routes`, only its trial names show which other tables the route wrote.
-  const tried = files.flatMap(({ tried, routes }) => (routes?.[route] ? [] : (tried?.[route] ?? [])));
+  // If a known file lacks the route under `routes`, only its trial names show which other tables the route wrote.
+  const tried = files.flatMap(({ tried, routes }) => (routes[route] ? [] : (tried[route] ?? [])));
   const added = writes.filter((one) => !before.includes(one) && tried.every((name) => inTrial(name, one, "") === name));
   const [best] = before
     .filter((one) => !writes.includes(one))
@@ -83,7 +83,7 @@ function tablesOf(route: string, files: readonly KnownFile[]): readonly string[]
     ...mayVary,
   ]);
   const tables = harmed.filter(isStored);
-  return [...new Set([...tables, ...files.flatMap(({ routes }) => routes?.[route]?.writes ?? [])])];
+  return [...new Set([...tables, ...files.flatMap(({ routes }) => routes[route]?.writes ?? [])])];
 }
 
 function unexplainedCount(files: readonly KnownFile[], { route, failed }: RouteToday): number {
@@ -99,7 +99,7 @@ function applied(files: readonly KnownFile[], { route, from, to }: Rename): read
   const ofWrong = (wrong: string): string => (placeOfWrong(wrong) === from ? to + wrong.slice(from.length) : wrong);
   const ofTrial = (name: string): string => inTrial(name, from, to);
   return files.map((file) => {
-    const [tried, saved] = [file.tried?.[route], file.routes?.[route]];
+    const [tried, saved] = [file.tried[route], file.routes[route]];
     return {
       ...file,
       failures: file.failures.map((one) =>

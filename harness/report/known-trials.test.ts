@@ -121,7 +121,7 @@ test("a file of an earlier release covers what it did, and the run says how to s
   const report = reportOfRoutes([played(PAYLOAD), played(USER)]);
   const known = comparedWith(report, [fileOf([older(played(PAYLOAD))])]);
   expect(known.result).toBe("pass");
-  expect(knownLines({ ...report, known })[0]).toContain("`idemproof known --save` sharpens");
+  expect(knownLines({ ...report, known })[0]).toContain("`idemproof accept all` sharpens");
   expect(compared([played(PAYLOAD)], [older(played(PAYLOAD))])).toMatchObject({ result: "pass", new: [], fixed: [] });
 });
 
@@ -197,7 +197,7 @@ test.each([
 
 test("a rename reaches the names of trials and files without `routes`, and saving keeps the note", () => {
   const now = [writing(["sales", "mails"], ["sales"], { ...ERROR, name: "an error at a write to sales" })];
-  const { routes: _, ...file } = fileOf([played(ERROR)]);
+  const file = { ...fileOf([played(ERROR)]), routes: {} };
   const renamed = [{ route: PAY, from: "orders", to: "sales" }];
   expect(comparedWith(reportOfRoutes(now), [file])).toEqual({ result: "pass", new: [], fixed: [], renamed });
   expect(savedOver([played(ERROR)], now).file.failures).toMatchObject([

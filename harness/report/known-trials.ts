@@ -55,7 +55,7 @@ export function unknownIn(trial: PlayedTrial, files: readonly KnownFile[]): read
  * false for an outgoing call, because the files of known failures do not list calls.
  */
 function isNewTable(place: string, { route, partner = route }: PlayedTrial, files: readonly KnownFile[]): boolean {
-  const saved = files.flatMap(({ routes }) => [route, partner].flatMap((one) => routes?.[one] ?? []));
+  const saved = files.flatMap(({ routes }) => [route, partner].flatMap((one) => routes[one] ?? []));
   return isStored(place) && saved.length > 0 && !saved.some(({ writes }) => writes.includes(place));
 }
 
@@ -116,7 +116,7 @@ export function trialFailuresIn(
 }
 
 /** By route: the trials that ran, and that its known failures would otherwise cover as untried. */
-export function triedIn(report: Report, failures: readonly KnownFailure[]): NonNullable<KnownFile["tried"]> {
+export function triedIn(report: Report, failures: readonly KnownFailure[]): KnownFile["tried"] {
   const played = playedIn(report);
   const all = [...played, ...played.filter(({ partner }) => partner).map(mirrored)];
   const mayCover = ({ family }: KnownFailure, trial: PlayedTrial): boolean =>
@@ -188,7 +188,7 @@ function covers({ wrong, mayVary }: KnownFailure, found: string): boolean {
 }
 
 function wasTried(trial: PlayedTrial, files: readonly KnownFile[]): boolean {
-  const lists = files.flatMap(({ tried }) => (tried?.[trial.route] ? [tried[trial.route]] : []));
+  const lists = files.flatMap(({ tried }) => (tried[trial.route] ? [tried[trial.route]] : []));
   return lists.length === 0 || lists.some((names) => names?.includes(exactNameOf(trial)));
 }
 

@@ -4,7 +4,6 @@
  */
 
 import { grouped } from "../core/grouped.ts";
-import { reasonIdentity } from "../model/run/older-files.ts";
 import { placeOfWrong } from "../model/run/wrong-place.ts";
 import { coverageOf, hasNewObstacle, newlyUntested } from "./known-coverage.ts";
 import {
@@ -21,12 +20,14 @@ import {
   type Seen,
   seenIn,
 } from "./known-defects.ts";
-import type { KnownFailure, KnownFile } from "./known-file.ts";
+import { KNOWN_FORMAT, type KnownFailure, type KnownFile } from "./known-file.ts";
 import { routesToday, withRenames } from "./known-renames.ts";
 import { newOnRoute, routeViolationsIn, unknownOnRoute } from "./known-routes.ts";
 import { isFixedIn, trialFailuresIn, triedIn } from "./known-trials.ts";
 import type { Report } from "./report.ts";
 import { causeWith, toldCauses } from "./reporters/failures/told-causes.ts";
+import { isFoundAmong } from "./upgrade/known-places.ts";
+import { reasonIdentity } from "./upgrade/known-reasons.ts";
 
 export type Known = NonNullable<Report["known"]>;
 
@@ -78,8 +79,9 @@ function fixedIn(report: Report, earlier: readonly KnownFile[]): Known["fixed"] 
 export function fixedPartsOf(entry: KnownFailure, report: Report): readonly Seen[] {
   const { invariant, operation, cause, trials, wrong = [], scenarios } = entry;
   if (trials === undefined) {
-    const found = defectsIn(report);
-    return partsOf(entry).filter((one) => isTestedIn(report, one) && !found.some((two) => isSameDeed(one, two)));
+    const [found, ofRoutes] = [defectsIn(report), routeViolationsIn(report)];
+    const isFound = (one: Seen): boolean => found.some((two) => isSameDeed(one, two)) || isFoundAmong(ofRoutes, one);
+    return partsOf(entry).filter((one) => isTestedIn(report, one) && !isFound(one));
   }
   const [scenario = ""] = scenarios;
   const place = entry.place ?? placeOfWrong(wrong[0] ?? "");
@@ -114,13 +116,18 @@ export function knownFileOf(files: readonly (Report | KnownFile)[]): KnownFile {
         ...(differs ? [differs] : []),
       ]),
   );
-  const covered = union(({ routes = {} }) => Object.keys(routes)).map((route) => {
-    const listOf = (field: "tested" | "writes") => union(({ routes }) => routes?.[route]?.[field]);
+  const covered = union(({ routes }) => Object.keys(routes)).map((route) => {
+    const listOf = (field: "tested" | "writes") => union(({ routes }) => routes[route]?.[field]);
     return [route, { tested: listOf("tested"), writes: listOf("writes") }] as const;
   });
-  const routes = union(({ tried = {} }) => Object.keys(tried));
+  const routes = union(({ tried }) => Object.keys(tried));
+  const checks = all.flatMap(({ checked }) => (checked === "all" ? [] : checked));
+  const checked = {
+    invariants: sorted(checks.flatMap(({ invariants }) => invariants)),
+    scenarios: sorted(checks.flatMap(({ scenarios }) => scenarios)),
+  };
   return {
-    format: 1,
+    format: KNOWN_FORMAT,
     failures: sorted([...alike.keys()]).flatMap((name) => {
       const same = alike.get(name) ?? [];
       const first = same.find(({ place }) => place !== undefined) ?? same[0];
@@ -133,20 +140,13 @@ export function knownFileOf(files: readonly (Report | KnownFile)[]): KnownFile {
         ...(notes.length > 0 && { note: notes.join("; ") }),
       };
     }),
-    ...(routes.length > 0 && {
-      tried: Object.fromEntries(routes.map((route) => [route, union(({ tried }) => tried?.[route])])),
-    }),
-    ...(covered.length > 0 && { routes: Object.fromEntries(covered) }),
+    tried: Object.fromEntries(routes.map((route) => [route, union(({ tried }) => tried[route])])),
+    routes: Object.fromEntries(covered),
     inconclusive: {
-      scenarios: union((one) => one.inconclusive?.scenarios),
-      reasons: union((one) => one.inconclusive?.reasons),
+      scenarios: union((one) => one.inconclusive.scenarios),
+      reasons: union((one) => one.inconclusive.reasons),
     },
-    ...(all.every(({ checked }) => checked !== undefined) && {
-      checked: {
-        invariants: union((one) => one.checked?.invariants),
-        scenarios: union((one) => one.checked?.scenarios),
-      },
-    }),
+    checked: checks.length < all.length ? "all" : checked,
   };
 }
 
@@ -165,7 +165,7 @@ function shortFormOf(file: Report | KnownFile): KnownFile {
   const ofTrials = trialFailuresIn(file, causes);
   const others = defectsIn(file).filter(({ hasTrial }) => !hasTrial);
   return {
-    format: 1,
+    format: KNOWN_FORMAT,
     failures: [
       ...others.map(({ invariant, operation, place, harm, cause, differs, scenario }) => ({
         invariant,
@@ -207,8 +207,6 @@ function resultOf(report: Report, earlier: readonly KnownFile[], fresh: readonly
 }
 
 function withoutRepetitions(seen: readonly Seen[]): Defect[] {
-  const defects = seen.map(
-    ({ harm: _harm, causes: _causes, formerName: _name, partner: _partner, hasTrial: _has, ...defect }) => defect,
-  );
+  const defects = seen.map(({ harm: _harm, causes: _causes, partner: _partner, hasTrial: _has, ...defect }) => defect);
   return [...new Map(defects.map((one) => [JSON.stringify(one), one])).values()];
 }

@@ -2,7 +2,7 @@
 
 import { placeOfWrong } from "../model/run/wrong-place.ts";
 import { fixedPartsOf, knownFileOf } from "./known.ts";
-import { isTestedIn } from "./known-defects.ts";
+import { checkedIn, isTestedIn } from "./known-defects.ts";
 import type { KnownFailure, KnownFile } from "./known-file.ts";
 import { routesToday, withRenames } from "./known-renames.ts";
 import { decidedIn, sidesOf } from "./known-trials.ts";
@@ -48,15 +48,15 @@ export function updatedKnown(
     ]);
   const file = knownFileOf([{ ...now, failures: found }, ...(old ? [{ ...old, failures: kept }] : [])]);
   const routes = [...file.failures, ...elsewhere].map(({ operation }) => operation);
-  const tried = Object.entries(file.tried ?? {}).filter(([route]) => routes.includes(route));
-  const isDecided = (id: string): boolean =>
-    Boolean(now.checked?.scenarios.includes(id) && !now.inconclusive?.scenarios.includes(id));
-  const { scenarios = [], reasons = [] } = file.inconclusive ?? {};
+  const tried = Object.entries(file.tried).filter(([route]) => routes.includes(route));
+  const checked = reports.flatMap((report) => checkedIn(report).scenarios);
+  const isDecided = (id: string): boolean => checked.includes(id) && !now.inconclusive.scenarios.includes(id);
+  const { scenarios, reasons } = file.inconclusive;
   return {
     file: {
       ...file,
-      ...(file.tried && { tried: Object.fromEntries(tried) }),
-      ...(file.routes && { routes: { ...file.routes, ...now.routes } }),
+      tried: Object.fromEntries(tried),
+      routes: { ...file.routes, ...now.routes },
       inconclusive: { scenarios: scenarios.filter((id) => !isDecided(id)), reasons },
     },
     fixed,

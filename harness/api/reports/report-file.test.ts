@@ -27,5 +27,5 @@ test.each([
   const path = join(directory, "known.json");
   writeFileSync(path, text);
   await expect(readKnown(path)).rejects.toThrow(`${path}:${mistake}`);
-  await expect(readKnown(path)).rejects.toThrow("idemproof known --save");
+  await expect(readKnown(path)).rejects.toThrow("idemproof accept all");
 });

@@ -5,11 +5,13 @@ import { basename, dirname, join } from "node:path";
 import { z } from "zod";
 import { Failure, messageOf } from "../../core/fail.ts";
 import { isMap, parseJson } from "../../core/json.ts";
+import { looseJson } from "../../core/json-comments.ts";
 import { warn } from "../../core/warning.ts";
-import { type KnownFile, knownFileSchema } from "../../report/known-file.ts";
+import { KNOWN_FORMAT, type KnownFile, knownFileSchema } from "../../report/known-file.ts";
 import { joinedReport } from "../../report/parts/join-reports.ts";
 import { REPORT_FORMAT, type Report, type ReportedViolation, reportSchema } from "../../report/report.ts";
 import { format1Report } from "../../report/upgrade/report.ts";
+import { refuseLaterFormat } from "../../target-file/later-format.ts";
 import { editedJson } from "../../target-file/text/json-file.ts";
 import { hiddenCharactersIn } from "./hidden-characters.ts";
 
@@ -25,7 +27,7 @@ const SCHEMAS = new Map<number, z.ZodType<Report>>([
 ]);
 /** Matches a Markdown code fence. A file with one goes to `editedJson`, whose error gives the line number. */
 const FENCE = /^ *(```|~~~)/m;
-const WRITE_AGAIN = "delete it and write it again with `idemproof known --save`";
+const WRITE_AGAIN = "delete it and write it again with `idemproof accept all`";
 
 export async function readReport(path: string): Promise<Report> {
   return reportIn(path, jsonIn(path, await textOf(path)));
@@ -49,6 +51,7 @@ export async function readKnown(path: string): Promise<Report | KnownFile> {
 export function knownIn(path: string, text: string): Report | KnownFile {
   const value = parseJson(text);
   const has = (key: string): boolean => (isMap(value) ? key in value : new RegExp(`"${key}"\\s*:`).test(text));
+  if (!has("verdict")) refuseLaterFormat(path, looseJson(text), KNOWN_FORMAT);
   if (!has("failures") && !FENCE.test(text)) {
     if (has("verdict")) return reportIn(path, jsonIn(path, text));
     const found = text.trim() === "" ? "an empty file" : 'no key "failures"';

@@ -117,7 +117,7 @@ export function logsIn(groups: readonly RouteGroup[]): readonly string[] {
   return [...new Set(groups.flatMap(rolesIn).flatMap(({ kind, name }) => (kind === "log" ? name : [])))].sort();
 }
 
-export function seenRouteOf(line: string, ways: readonly [RouteGroup, ...RouteGroup[]]): SeenRoute {
+function seenRouteOf(line: string, ways: readonly [RouteGroup, ...RouteGroup[]]): SeenRoute {
   const { route } = ways[0].facts;
   return {
     route: withoutEnvironment(plainRoute(route) === line ? route : line),
@@ -127,7 +127,7 @@ export function seenRouteOf(line: string, ways: readonly [RouteGroup, ...RouteGr
 }
 
 /** `drafts` has the new text of each snapshot, by its path. */
-export function writeSnapshots(drafts: ReadonlyMap<string, string>): void {
+function writeSnapshots(drafts: ReadonlyMap<string, string>): void {
   const advice = "name another file in `snapshot` of the journey";
   replaceFiles([...drafts].map(([path, content]): NewContent => ({ path, content, advice })));
 }

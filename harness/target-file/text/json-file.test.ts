@@ -7,7 +7,7 @@ const fileWith = (line: string): string => `{\n\t"format": 1,\n\t"failures": [\n
 test("a known file may have a comment and a trailing comma", () => {
   const text = fileWith('// PAY-1\n\t\t{ "invariant": "a", "scenarios": ["b"] },');
   expect(editedJson(text, knownFileSchema)).toEqual({
-    value: { format: 1, failures: [{ invariant: "a", scenarios: ["b"] }] },
+    value: knownFileSchema.parse({ format: 1, failures: [{ invariant: "a", scenarios: ["b"] }] }),
   });
 });
 

@@ -1,4 +1,7 @@
-/** Parses and validates a JSON file that users edit. Trailing commas are allowed, and errors include line numbers. */
+/**
+ * Parses and validates a JSON file that users edit. Errors include line numbers. It reads the file as YAML, because a
+ * parser of JSONC refuses what people type by hand: names without quotes, single quotes, and `#` comments.
+ */
 import type { z } from "zod";
 import { asMeant } from "../schema/as-meant.ts";
 import { formOf } from "../schema/form.ts";
