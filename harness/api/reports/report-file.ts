@@ -4,6 +4,7 @@ import { readFile, stat } from "node:fs/promises";
 import { basename, dirname, join } from "node:path";
 import { z } from "zod";
 import { Failure, messageOf } from "../../core/fail.ts";
+import { unicodeText } from "../../core/file-encodings.ts";
 import { isMap, parseJson } from "../../core/json.ts";
 import { looseJson } from "../../core/json-comments.ts";
 import { warn } from "../../core/warning.ts";
@@ -111,7 +112,7 @@ async function textOf(path: string): Promise<string> {
  * Decodes UTF-8 or UTF-16, and drops the byte order mark. Windows PowerShell writes UTF-16 for `--json > known.json`.
  */
 export function decoded(bytes: Buffer): string {
-  return new TextDecoder(bytes[0] === 0xff && bytes[1] === 0xfe ? "utf-16le" : "utf-8").decode(bytes);
+  return unicodeText(bytes);
 }
 
 function jsonIn(path: string, text: string): unknown {
