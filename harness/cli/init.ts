@@ -53,7 +53,6 @@ async function initAndRun(words: readonly string[], options: Options): Promise<v
   const choices = {
     quick: true,
     minimise: true,
-    minimize: true,
     updateRoutes: handOver.lacksSnapshots,
     isFirstRun: true,
     started: handOver.started,

@@ -139,15 +139,6 @@ export function asFailure(error: unknown): Failure {
   throw error;
 }
 
-/**
- * Narrows a caught error to a failure after which another try makes sense. Rethrows bugs and the loss of the service.
- */
-export function asFailedTry(error: unknown): Failure {
-  const failure = asFailure(error);
-  if (failure.code === "target-lost") throw failure;
-  return failure;
-}
-
 export function gotServerError({ refusal }: Failure): boolean {
   return refusal !== undefined && refusal.status >= 500;
 }

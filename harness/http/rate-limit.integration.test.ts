@@ -23,7 +23,7 @@ test("a rate limit is named once, and requests and setups share the time to wait
     return Client.open(trafficTo([new URL(url)], new AbortController().signal, limit), target);
   };
   const setup = { cart: { request: { method: "POST", path: "/carts" } } };
-  await expect((await clientOf({ setup })).trySetup()).rejects.toThrow(/429 again and again.*THROTTLE_HITS/);
+  await expect((await clientOf({ setup })).send()).rejects.toThrow(/429 again and again.*THROTTLE_HITS/);
   await expect((await clientOf({})).send()).rejects.toThrow(/429 again and again.*THROTTLE_HITS/);
   expect(lines).toEqual([expect.stringMatching(/responds with 429.*THROTTLE_HITS/)]);
 });

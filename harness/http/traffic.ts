@@ -25,15 +25,13 @@ export interface Traffic {
   errorRepeats: number;
   /** 0 until the first write request has succeeded. */
   slowestMs: number;
-  /** Intermittent server errors. After each, an equivalent request succeeded. */
-  readonly sporadicErrors: string[];
   /** The values from the callers' setup steps that have already run. */
   readonly madeByCallers: Map<string, Values>;
 }
 
 export function trafficTo(urls: readonly URL[], signal: AbortSignal, limit = new RateLimit()): Traffic {
   const counts = { sent: 0, repeats: 0, errorRepeats: 0, slowestMs: 0 };
-  return { urls, signal, limit, runId: newRunId(), ...counts, sporadicErrors: [], madeByCallers: new Map() };
+  return { urls, signal, limit, runId: newRunId(), ...counts, madeByCallers: new Map() };
 }
 
 export function timeoutOf({ slowestMs }: Traffic): number {
@@ -57,11 +55,4 @@ export async function sendCounted(traffic: Traffic, request: HttpRequest, replic
     "target-lost",
     `found ${lossInWords(outcome, timeoutMs)} at ${url.origin}, expected the service to run there`,
   );
-}
-
-/** Sends an empty JSON object to learn whether a route exists. Status 0 means that there was no response. */
-export async function probeRoute(traffic: Traffic, path: string, method = "POST") {
-  const headers = { "content-type": "application/json" };
-  const outcome = await sendCounted(traffic, { method, path, headers, body: "{}" });
-  return outcome.kind === "responded" ? { status: outcome.status, text: outcome.body.text } : { status: 0, text: "" };
 }

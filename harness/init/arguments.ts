@@ -2,14 +2,17 @@
  * Classifies the arguments of `init` as a partial target file, saved webhook payloads, or the description of a request.
  */
 import { readFile } from "node:fs/promises";
+import { Failure } from "../core/fail.ts";
 import { isCurl } from "../http/curl/words.ts";
 import { isTrafficFile } from "../journeys/recordings/files/traffic-file.ts";
 import { ProjectFiles } from "../service/source/project-files.ts";
+import { type DraftedRequests, REQUEST_OPTIONS } from "./draft-marks.ts";
 import { type GivenTraffic, givenTraffic } from "./given-traffic.ts";
 import type { InitOptions } from "./options.ts";
-import { type PartialFile, partialAt, requestNamesIn } from "./partial.ts";
+import { type PartialFile, partialAt } from "./partial.ts";
 import { isDraft, isUneditedDraft } from "./proposal/target-text.ts";
-import { isPayload } from "./webhooks/payload.ts";
+import { isPayload } from "./requests/payload.ts";
+import { withCurl } from "./requests/request-options.ts";
 
 export interface Arguments {
   readonly partial: PartialFile | null;
@@ -17,43 +20,58 @@ export interface Arguments {
   readonly payloads: readonly string[];
   /** Null if the user gave neither recorded traffic nor `--record`. */
   readonly traffic: GivenTraffic | null;
-  /** The remaining arguments: an OpenAPI document, a URL, or a curl command. */
-  readonly words: readonly string[];
-  readonly isDocument: boolean;
+  /** The path or URL of an OpenAPI document. */
+  readonly document: string | null;
+  /** An argument, an option, or the partial file describes a request. */
   readonly namesRequest: boolean;
-  /** The arguments give the URL of a running service. */
-  readonly namesService: boolean;
 }
 
 const DOCUMENT_URL = /\.(json|ya?ml)(\?|$)|api-docs|openapi|swagger|[-/]json$|\/schema\/?(\?|$)/i;
 
-export async function argumentsOf(all: readonly string[], options: InitOptions): Promise<Arguments> {
-  const curlAt = all.findIndex(isCurl);
-  const paths = curlAt < 0 ? all : all.slice(0, curlAt);
+/** Replaces a curl command, or the URL of a request, with the equivalent options. */
+export function withoutAddress(
+  words: readonly string[],
+  options: InitOptions,
+): { words: readonly string[]; options: InitOptions } {
+  const curlAt = words.findIndex(isCurl);
+  if (curlAt >= 0) return { words: words.slice(0, curlAt), options: withCurl(words.slice(curlAt), options) };
+  const isDocument = (url: string) => DOCUMENT_URL.test(url) && (options.body === undefined || !!options.request);
+  const url = words.find((word) => /^https?:\/\//i.test(word) && !isDocument(word));
+  if (url === undefined) return { words, options };
+  return { words: words.filter((word) => word !== url), options: withCurl(["curl", "-XPOST", url], options) };
+}
+
+export async function argumentsOf(paths: readonly string[], options: InitOptions): Promise<Arguments> {
   const recorded = paths.filter(isTrafficFile);
   const saved = paths.filter(
     (path) => !recorded.includes(path) && isPayload(new ProjectFiles(path.startsWith("/") ? "/" : ".").text(path)),
   );
   const payloads = [...saved, ...(options.webhook ?? [])];
   const { partial, words } = await partialIn(
-    all.filter((word) => !saved.includes(word) && !recorded.includes(word)),
+    paths.filter((word) => !saved.includes(word) && !recorded.includes(word)),
     options,
   );
-  const [first = "", second] = words;
-  const isUrl = /^https?:\/\//i.test(first);
-  const isAlone = first !== "" && second === undefined && !isCurl(first);
-  const isDocument =
-    isAlone && (!isUrl || (DOCUMENT_URL.test(first) && (options.body === undefined || !!options.request)));
-  const hasOperations = requestNamesIn(partial?.value).length > 0;
+  const [document = null, second = payloads[0]] = words;
+  if (document !== null && second !== undefined)
+    throw new Failure(
+      "usage",
+      `found ${document} and ${second}, expected one document, one URL, payloads, or -- and a curl command`,
+    );
+  const hasOperations = ["operations", "deliveries"].some((key) => partial?.value[key] !== undefined);
   return {
     partial,
     payloads,
     traffic: givenTraffic(recorded, [...words, ...payloads], partial, options),
-    words,
-    isDocument,
+    document,
     namesRequest: words.length + payloads.length > 0 || options.request !== undefined || hasOperations,
-    namesService: (options.url ?? partial?.value["urls"]) !== undefined || (words.length > 0 && !isDocument),
   };
+}
+
+/** What a draft must remember of the requests. Null if there are none, or if they are recorded. */
+export function requestsOf({ document, payloads, traffic }: Arguments, options: InitOptions): DraftedRequests | null {
+  if (traffic !== null || (document ?? options.request ?? payloads[0]) === undefined) return null;
+  const named = Object.entries({ ...options, webhook: payloads }).filter(([name]) => REQUEST_OPTIONS.includes(name));
+  return { words: document === null ? [] : [document], options: Object.fromEntries(named) };
 }
 
 /**
@@ -63,9 +81,8 @@ export async function argumentsOf(all: readonly string[], options: InitOptions):
 async function partialIn(
   words: readonly string[],
   options: InitOptions,
-): Promise<Pick<Arguments, "partial" | "words">> {
+): Promise<{ partial: PartialFile | null; words: readonly string[] }> {
   for (const [index, word] of words.slice(0, 2).entries()) {
-    if (isCurl(word)) break;
     const partial = await partialAt(word);
     if (partial !== null) return { partial, words: words.toSpliced(index, 1) };
   }

@@ -19,7 +19,7 @@ test.each([
   ["reference/server.js", 0],
   ["zoo/check-then-act/server.js", 1],
 ])(
-  "init describes %s, and a run accepts the file without an edit",
+  "init --operations describes %s, and a run accepts the file without an edit",
   async (server, code) => {
     const output = join(directory, server.replaceAll("/", "-"), "..", `${code}.yaml`);
     const start = `exec ${process.execPath} ${join(PROJECT, "dist", "targets", server)}`;
@@ -30,6 +30,7 @@ test.each([
       "--env",
       "CALLERS=alice-token=alice",
       ...REQUEST,
+      "--operations",
       "--yes",
       "--output",
       output,

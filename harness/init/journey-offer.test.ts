@@ -17,5 +17,5 @@ test("the path of a recording may be typed, quoted, or escaped", async () => {
 
 test("the words of the offer, a yes, and a no are not run", () => {
   expect(choiceIn("record")).toEqual({ words: [], options: { record: true } });
-  expect(["guess", "yes", "N"].map(choiceIn)).toEqual([null, null, null]);
+  expect(["openapi", "yes", "N"].map(choiceIn)).toEqual([null, null, null]);
 });

@@ -1,5 +1,5 @@
 /**
- * Without arguments, `init` first asks for a test or a recording. Guessing requests from the code is only the fallback.
+ * Without arguments, `init` first asks for a test or a recording. The service's OpenAPI document is the fallback.
  */
 import { existsSync } from "node:fs";
 import { isTrafficFile } from "../journeys/recordings/files/traffic-file.ts";
@@ -14,12 +14,12 @@ interface Choice {
 }
 
 const HINT =
-  "init guesses the requests from the project. To use real ones, add --record-command '<your test>', --record, or a HAR, Postman, or .http file";
+  "init takes the requests from the OpenAPI document of the service. To use real ones, add --record-command '<your test>', --record, or a HAR, Postman, or .http file";
 const OFFER = `init works best with real requests. Type one of these:
   a command   your test, which sends its requests to $IDEMPROOF_URL, such as npm run test:api
   a path      a HAR file, a Postman collection, or an .http file
   record      you send the requests, such as with a browser
-  guess       init guesses them from the project`;
+  openapi     init takes them from the OpenAPI document of the service`;
 
 /** Whether no argument or option describes a request. */
 export function isPlainInit({ namesRequest, traffic, partial }: Arguments, options: InitOptions): boolean {
@@ -28,15 +28,15 @@ export function isPlainInit({ namesRequest, traffic, partial }: Arguments, optio
   return !namesRequest && !isDescribed && traffic === null && partial === null;
 }
 
-/** Returns null if `init` has to guess the requests. */
+/** Returns null if `init` has to look for a document. */
 export async function offerJourney(dialog: Dialog): Promise<Choice | null> {
   process.stderr.write(`${dialog.isAsking ? OFFER : HINT}\n`);
-  return choiceIn(await dialog.text("Which requests?", "guess"));
+  return choiceIn(await dialog.text("Which requests?", "openapi"));
 }
 
 export function choiceIn(answer: string): Choice | null {
-  // Treat "yes" and "no" like "guess". The user never means them as shell commands.
-  if (/^(guess|y|yes|n|no|none)$/i.test(answer)) return null;
+  // Treat "yes" and "no" like "openapi". The user never means them as shell commands.
+  if (/^(openapi|y|yes|n|no|none)$/i.test(answer)) return null;
   if (/^(--)?record$/i.test(answer)) return { words: [], options: { record: true } };
   // Remove the quotes and escapes that a terminal adds when the user drags a file into it.
   const unquoted = answer.replace(/^(["'])([^"']*)\1$/, "$2");

@@ -13,6 +13,8 @@ export interface InitOptions {
   readonly request?: readonly string[];
   readonly body?: string;
   readonly header?: readonly string[];
+  /** No flag: the address in a curl command or a URL. */
+  readonly origin?: string;
   readonly keyHeader?: string;
   readonly keyField?: string;
   readonly start?: string;
@@ -67,10 +69,7 @@ export function addInitOptions(command: Command): Command {
       new Option("--record-port <port>", "the fixed port that your test or front end calls").implies({ record: true }),
     )
     .option("--record-variable <name>", "the variable from which your test reads the URL")
-    .option(
-      "--operations",
-      "write request templates under `operations` in the target file, instead of recording a journey",
-    )
+    .option("--operations", "write the requests under `operations` in the target file, instead of as a journey")
     .option("--recorded-host <host>", "which host in the recorded requests is your service (default: detected)")
     .option("--start <command>", "the start command, which gets PORT and DATABASE_URL (default: detected)")
     .option("--compose <file>", "start everything from this compose file (repeatable)", collect)

@@ -6,24 +6,29 @@ import { Failure } from "../core/fail.ts";
 import { replaceFiles } from "../core/replace-files.ts";
 import { shellWord } from "../core/shell-word.ts";
 import { withoutEnvironment } from "../model/target/secrets.ts";
-import { NEW_VARIABLES } from "./draft-marks.ts";
-import type { InitSource } from "./operations/choices.ts";
+import { type DraftedRequests, NEW_VARIABLES, requestsMark } from "./draft-marks.ts";
 import type { PartialFile } from "./partial.ts";
-import { leftOutOf, problemsOf } from "./proposal/left-out.ts";
-import type { Given, LeftOut } from "./proposal/proposal.ts";
-import { draftText, isDraft, isUneditedDraft, type Operation } from "./proposal/target-text.ts";
+import type { Given } from "./proposal/proposal.ts";
+import { draftText, isDraft, isUneditedDraft } from "./proposal/target-text.ts";
 import { withInitBlocks } from "./start/sandbox.ts";
-
-const STOPPED = "init stopped before it had finished this one";
 
 export class Output {
   readonly path: string;
   readonly #partial: PartialFile | null;
   /** The `init` command that the user can run to complete this file. */
   readonly #next: string;
+  readonly #requests: DraftedRequests | null;
   #exists: boolean;
+  #isComplete = false;
 
-  private constructor(path: string, partial: PartialFile | null, exists: boolean, words: readonly string[]) {
+  private constructor(
+    path: string,
+    partial: PartialFile | null,
+    exists: boolean,
+    words: readonly string[],
+    requests: DraftedRequests | null,
+  ) {
+    this.#requests = requests;
     this.path = path;
     this.#next = [ownCommand("init"), ...[path, ...words].map(shellWord)].join(" ");
     this.#partial = partial;
@@ -35,10 +40,11 @@ export class Output {
     chosen: string | undefined,
     partial: PartialFile | null,
     words: readonly string[] = [],
+    requests: DraftedRequests | null = null,
   ): Promise<Output> {
     const path = chosen ?? partial?.path ?? "target.yaml";
     const facts = await stat(path).catch(() => null);
-    const output = new Output(path, partial, facts !== null, words);
+    const output = new Output(path, partial, facts !== null, words, requests);
     if (facts === null || output.#isPartial || (facts.isFile() && isUneditedDraft(await readFile(path, "utf8"))))
       return output;
     throw new Failure(
@@ -52,6 +58,11 @@ export class Output {
     return this.#partial?.text;
   }
 
+  /** Whether this `init` has written a file that is no draft. */
+  get isComplete(): boolean {
+    return this.#isComplete;
+  }
+
   get #isPartial(): boolean {
     return this.#partial !== null && resolve(this.#partial.path) === resolve(this.path);
   }
@@ -60,64 +71,30 @@ export class Output {
     const advice = "name another file with --output";
     replaceFiles([{ path: this.path, content: text, mustBeNew: !this.#exists, advice }]);
     this.#exists = true;
+    this.#isComplete = !isDraft(text);
   }
 
-  /**
-   * Writes a draft. Of the operations that `init` chose, all but the first are commented out, because each would need
-   * its own fix.
-   */
-  async leaveDraft(
-    given: Given,
-    { candidates, leftOut = [], webhooks = [] }: Pick<InitSource, "candidates" | "leftOut" | "webhooks">,
-    notes: readonly string[],
-    comments: readonly Operation[] = [],
-    problems: readonly LeftOut[] = [],
-  ): Promise<void> {
-    const kept = candidates.filter(({ isNamed }, index) => isNamed || index === 0);
-    const operations = kept.map(({ name, samples }) => ({ name, sample: samples[0] }));
-    const others = [
-      ...leftOutOf(
-        candidates.filter((one) => !kept.includes(one)),
-        problems.map(({ line, why }) => ({ line, why: withoutEnvironment(why) })),
-        STOPPED,
-      ),
-      ...leftOut.filter(({ line }) => !candidates.some((one) => one.line === line)),
-      ...webhooks.map(({ line }) => ({ line, why: STOPPED })),
-    ];
-    const key = candidates[0]?.isKeyAssumed === false ? candidates[0].key : null;
-    await this.save(
-      draftText(given, [...operations, ...comments], key, notes.map(withoutEnvironment), this.#partial?.text, others),
-    );
-  }
-
-  /** Writes a draft after Ctrl-C, unless that would overwrite the user's file. Resolves to `error` unchanged. */
-  async interrupted(error: unknown, given: Given, source: InitSource): Promise<unknown> {
-    if (!(error instanceof Error) || error.name !== "AbortError" || this.#isPartial) return error;
-    await this.leaveDraft(given, source, ["init was interrupted", ...source.notes]);
-    process.stderr.write(`wrote a draft to ${this.path}. To go on: ${this.#next}\n`);
-    return error;
+  async leaveDraft(given: Given, notes: readonly string[]): Promise<void> {
+    const marks = this.#requests === null ? [] : [requestsMark(this.#requests)];
+    await this.save(draftText(given, [...notes.map(withoutEnvironment), ...marks], this.#partial?.text));
   }
 
   /** Writes a draft. Resolves to the failure, extended with instructions on how to continue. */
-  async failure(
-    error: Failure,
-    given: Given,
-    source: Pick<InitSource, "candidates" | "notes" | "leftOut" | "webhooks">,
-  ): Promise<Failure> {
+  async failure(error: Failure, given: Given, notes: readonly string[]): Promise<Failure> {
     const cause = await withInitBlocks(error, given);
     const facts = { cause, service: error.service };
     const followedBy = (...lines: readonly string[]): Failure =>
       new Failure(error.code, (guess) => [withoutEnvironment(cause.wording(guess)), ...lines].join("\n  "), facts);
     // Keep a finished target file unchanged. One failing test must not turn it back into a draft.
-    if (given.journeys && this.#isPartial && !isDraft(this.ownText ?? ""))
+    if (given.own?.["journeys"] !== undefined && this.#isPartial && !isDraft(this.ownText ?? ""))
       return followedBy(`${this.path} was not changed`);
     // Uses only the headline. The service's last log lines may contain anything, so they stay out of the file.
     const fix = `FIX: ${cause.headline.replace(/:$/, ": see the terminal")}`;
     const ways = [...cause.blocks.flatMap(({ text }) => text.split("\n")), ...cause.ways].map((line) => line.trim());
     // Only the sandbox, the address check, and the database check suggest such fixes (`ways`).
     const marks = ways.length > 0 ? [NEW_VARIABLES] : [];
-    await this.leaveDraft(given, source, [fix, ...ways, ...marks, ...source.notes], [], problemsOf(error));
+    await this.leaveDraft(given, [fix, ...ways, ...marks, ...notes]);
     const next = `wrote a draft to ${this.path}. Fix this one thing, there or in the project, then: ${this.#next}`;
-    return followedBy(...source.notes, next);
+    return followedBy(...notes, next);
   }
 }

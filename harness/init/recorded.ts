@@ -1,18 +1,20 @@
 /** Uses the user's requests to identify the service under test, before any service is started. */
 
 import { isWrite } from "../http/actions/request/routes.ts";
-import { curlRequest } from "../http/curl/curl-request.ts";
-import { isCurl } from "../http/curl/words.ts";
 import { endsWithRoute, segmentsOf } from "../http/samples/route-words.ts";
 import { ranked, type Sample } from "../http/samples/sample.ts";
 import { routesIn } from "../service/source/routes.ts";
 import type { Arguments } from "./arguments.ts";
+import type { InitOptions } from "./options.ts";
 import type { Project } from "./project/project.ts";
 
-/** The writing requests of a recording or a curl line. They may contain secrets. */
-export function givenWrites({ words, traffic }: Arguments): readonly Sample[] {
-  const recorded = [...(traffic?.saved.requests ?? []), ...(traffic?.live ?? [])].map(({ request }) => request);
-  return (isCurl(words[0] ?? "") ? [curlRequest(words).sample] : recorded).filter(isWrite);
+/** The writing requests of a recording or of the options. They may contain secrets. */
+export function givenWrites({ traffic }: Arguments, { request = [] }: InitOptions): readonly Sample[] {
+  const recorded = [...(traffic?.saved.requests ?? []), ...(traffic?.live ?? [])].map((one) => one.request);
+  const named = request
+    .map((line) => line.split(/ +/))
+    .map(([method = "", path = ""]) => ({ method, path, headers: {}, body: "" }));
+  return [...named, ...recorded].filter(isWrite);
 }
 
 /** Sorts the projects by how many of the requests match a route in their code, best match first. */

@@ -17,7 +17,7 @@ afterAll(() => rm(directory, { recursive: true, force: true }));
 
 async function init(...args: readonly string[]) {
   const output = join(directory, `${randomUUID()}.yaml`);
-  const ran = await idemproof(["init", "--output", output, ...args]);
+  const ran = await idemproof(["init", "--output", output, ...args], { directory });
   const text = await readFile(output, "utf8").catch(() => "");
   if (text !== "" && !text.includes("${env:")) await readTarget(output);
   return { ...ran, output, text, file: parse(text) };
@@ -42,7 +42,7 @@ async function documentAt(url: string): Promise<string> {
   return path;
 }
 
-test.concurrent("a document gives all its operations and what they need first, within the announced requests", async () => {
+test.concurrent("a document gives all its operations and what they need first, and each is sent once", async () => {
   await using named = await shopServer();
   await using shop = await shopServer();
   const document = await documentAt(named.url);
@@ -50,51 +50,48 @@ test.concurrent("a document gives all its operations and what they need first, w
   const { file, stdout, stderr } = await init(document, "--url", shop.url, "--yes");
   expect(file.operations.transfers).toMatchObject({
     request: { path: "/v1/accounts/${account_id}/transfers" },
-    outcome: { "/speed": "fast" },
+    outcome: ["/amount"],
   });
-  expect(stdout).toMatch(/need no key.*PUT \/v1\/accounts/);
-  expect(stdout).toMatch(/1\. `effects`.*\n.*2\. .*\n.*3\. .*\n$/);
-  expect(shop.received.length).toBeLessThanOrEqual(Number(/at most (\d+)/.exec(stderr)?.[1]));
+  expect(stdout).toMatch(/left out PUT \/v1\/accounts.*no idempotency key/);
+  expect(stderr).toContain("init sends 2 requests");
+  expect(shop.received).toEqual(["POST /v1/payments", "POST /v1/accounts", "POST /v1/accounts/2/transfers"]);
   expect(named.received).toEqual([]);
 });
 
-test.concurrent("a curl command may send a form with the key in it, and detect agrees with the file", async () => {
+test.concurrent("a curl command may send a form with the key in it", async () => {
   await using shop = await shopServer();
-  const { file, text, output } = await init(
+  const { file, text } = await init(
     "--yes",
     `curl ${shop.url}/orders -H 'authorization: Bearer s3cret' \\\n -d amount=5 -d 'note=a&trace=b' -d idempotency_key=k`,
   );
-  expect(file.operations.orders.request.form).toEqual({ amount: "5", note: "${operation}", trace: "b" });
-  expect(file.operations.orders.outcome).toEqual({ "/amount": "6" });
-  expect(file.contract.key).toMatchObject({ placement: { body: "/idempotency_key" }, missing: "executes" });
+  expect(file.operations.orders.request.form).toEqual({ amount: "5", note: "a", trace: "b" });
+  expect(file.contract.key).toEqual({ placement: { body: "/idempotency_key" } });
+  expect(file.callers.caller.headers).toEqual({ authorization: "Bearer ${env:IDEMPROOF_AUTH_TOKEN}" });
   expect(text).not.toContain("s3cret");
-  expect((await idemproof(["detect", output], { env: { IDEMPROOF_AUTH_TOKEN: "s3cret" } })).stdout).toMatch(
-    /^0 of \d+ promises differ/m,
-  );
+  expect(shop.received).toEqual(["POST /orders"]);
 });
 
-test.concurrent("an answer 202 is followed to the end of its job", async () => {
-  await using shop = await shopServer({ finishesLater: true });
-  const { file } = await init(`${shop.url}/orders`, "--body", '{"amount":5}', "--yes");
-  expect(file.operations.orders.pending).toMatchObject({
-    follow: "header:location",
-    final: { pointer: "/state", values: ["settled", "failed"] },
-  });
+test.concurrent("the URL of a request is enough, and --key-header names its key", async () => {
+  await using shop = await shopServer();
+  const { file } = await init(`${shop.url}/orders`, "--body", '{"amount":5}', "--key-header", "Once", "--yes");
+  expect(file.operations.orders.request).toEqual({ method: "POST", path: "/orders", body: { amount: 5 } });
+  expect(file.contract.key).toEqual({ placement: { header: "once" } });
 });
 
-test.concurrent("a PUT that ignores keys needs none, and gets only a draft", async () => {
-  await using shop = await shopServer({ ignoresKeys: true, execute: async ({ fields }) => fields });
-  const ran = await init("--url", shop.url, "--request", "PUT /limit", "--body", '{"amount":5}', "--yes");
-  expect(ran).toMatchObject({
-    code: 2,
-    text: expect.stringMatching(/^# Draft/),
-    stdout: expect.stringContaining("PUT /limit needs no key"),
+test.concurrent("a webhook's payload for a running service becomes a delivery", async () => {
+  await using shop = await shopServer();
+  const path = join(directory, `${randomUUID()}.json`);
+  await writeFile(path, '{"id":"evt_1","type":"order.paid"}');
+  const { file, stderr } = await init(path, `${shop.url}/hooks`, "--yes");
+  expect(file?.deliveries, stderr).toEqual({
+    "order-paid": { webhook: "POST /hooks", id: "/id", body: { id: "${message}", type: "order.paid" } },
   });
+  expect(shop.received).toEqual(["POST /hooks"]);
 });
 
 test.concurrent("without a terminal nothing is sent before --yes allows it", async () => {
   await using shop = await shopServer();
   const ran = await init("--url", shop.url, "--request", "POST /orders");
-  expect(ran).toMatchObject({ code: 2, text: "", stderr: expect.stringMatching(/at most \d+ requests.*add --yes/) });
+  expect(ran).toMatchObject({ code: 2, text: "", stderr: expect.stringMatching(/sends 1 request.*add --yes/) });
   expect(shop.received).toEqual([]);
 });

@@ -7,8 +7,6 @@ import { shellWord } from "../core/shell-word.ts";
 import { oneLine } from "../http/shown-response.ts";
 import { YamlSource } from "../target-file/text/yaml-source.ts";
 import { databaseOf, type InitOptions } from "./options.ts";
-import type { Question } from "./proposal/proposal.ts";
-import { questionText } from "./proposal/table-lines.ts";
 
 export interface Summary {
   /** The written file, or null if no request writes. */
@@ -16,14 +14,7 @@ export interface Summary {
   readonly requests: number;
   readonly operations: readonly string[];
   readonly journeys?: readonly string[];
-  /** The defects that `init` observed. They also appear in `notes`. */
-  readonly findings: readonly string[];
   readonly notes: readonly string[];
-  /**
-   * Open questions on whether a write counts as an effect. A run exits with code 3 until the target file answers them.
-   */
-  readonly questions: readonly Question[];
-  readonly additions: readonly string[];
   /** The refusal by the service that would stop a run of the file from beginning. */
   readonly refusal?: string;
   /** Tells the user how to fix the cause of `refusal`. */
@@ -36,7 +27,7 @@ export interface Summary {
   readonly lacksSnapshots?: true;
 }
 
-export const NOTHING_SEEN = { requests: 0, operations: [], findings: [], notes: [], questions: [], additions: [] };
+export const NOTHING_SEEN = { requests: 0, operations: [], notes: [] };
 
 /** The `${env:NAME}` variables that the target file `text` uses and `env` lacks. */
 export function unsetVariables(text: string, env: NodeJS.ProcessEnv): readonly string[] {
@@ -45,7 +36,7 @@ export function unsetVariables(text: string, env: NodeJS.ProcessEnv): readonly s
 }
 
 export function summaryText(summary: Summary, options: InitOptions, isStarted: boolean): string {
-  const { file, requests, operations, journeys, questions, additions } = summary;
+  const { file, requests, operations, journeys } = summary;
   const notes = summary.notes.map(oneLine);
   if (file === null) return [...notes, "wrote no file: there is no key to test"].join("\n");
   if (summary.needsRequest) {
@@ -54,8 +45,6 @@ export function summaryText(summary: Summary, options: InitOptions, isStarted: b
       "\n",
     );
   }
-  if ((journeys ?? operations).length === 0)
-    return [...notes, `wrote only a draft to ${file}: there is no operation to test`].join("\n");
   if (summary.refusal !== undefined) return [...notes, `wrote ${file}, which does not run yet`].join("\n");
   const environment =
     isStarted && options.database !== undefined ? environmentArguments({ database: databaseOf(options, true) }) : [];
@@ -68,13 +57,7 @@ export function summaryText(summary: Summary, options: InitOptions, isStarted: b
   ];
   return [
     ...notes,
-    ...questions.map(questionText),
-    ...(questions.length === 0
-      ? []
-      : [`a run cannot pass while a question is open. After the run, \`${ownCommand("accept")}\` saves your answers`]),
     `wrote ${file} with ${journeys ? counted(journeys.length, "journey") : counted(operations.length, "operation")} after ${counted(requests, "request")}`,
     `${options.run ? "a quick run follows. To repeat it" : "next"}: ${(summary.variables ?? []).map((name) => `${name}=… `).join("")}${ownCommand()} ${words.map(shellWord).join(" ")}`,
-    ...(additions.length === 0 ? [] : ["these additions to the file let a run check more:"]),
-    ...additions.map((addition, index) => `  ${index + 1}. ${addition}`),
   ].join("\n");
 }

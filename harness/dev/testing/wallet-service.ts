@@ -88,16 +88,6 @@ const server = require("node:http").createServer(async (request, response) => {
 ready.then(() => server.listen(process.env.PORT, "127.0.0.1", () => console.log(server.address().port)));`;
 }
 
-/** The in-memory version, which starts quickly. `SEEDED` is `email:password` of a user that exists from the start. */
-export const WALLETS_IN_MEMORY = serviceWith(`
-const [email, password] = (process.env.SEEDED ?? "").split(":");
-const tables = { users: email ? [{ id: 1, email, password }] : [], sessions: [], wallets: [], entries: [] };
-const insert = async (table, row) => tables[table].push({ id: tables[table].length + 1, ...row });
-const find = async (table, where) => tables[table].filter((row) => Object.entries(where).every(([name, value]) => row[name] === value));
-const keys = new Map();
-const once = (key, body, work) => keys.get(key) ?? keys.set(key, work(insert, find)).get(key);
-const ready = Promise.resolve();`);
-
 /** The PostgreSQL version. `pg` is the path of the `pg` package. */
 export function walletsInPostgres(pg: string): string {
   return serviceWith(`

@@ -12,7 +12,6 @@ import { additionsFor } from "./access.ts";
 import { BarrierSocket } from "./barrier-socket.ts";
 import { CONNECT_MS, connectTo, joinPath } from "./connection.ts";
 import { outcomeOfError, truncatedBy } from "./lost-response.ts";
-import { openedRequests } from "./opened-requests.ts";
 import { ResponseReader, responseHeaders } from "./response-reader.ts";
 import { Settlement } from "./settlement.ts";
 
@@ -47,7 +46,6 @@ export interface ExchangeOptions {
 
 /** Opens a connection and sends the request up to its barrier. Neither throws nor rejects. */
 export function openExchange(base: URL, request: HttpRequest, options: ExchangeOptions): Exchange {
-  openedRequests.publish(request);
   const connection = connectTo(base);
   const socket = new BarrierSocket(connection);
   const settlement = new Settlement(() => connection.destroy());

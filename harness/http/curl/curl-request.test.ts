@@ -2,7 +2,6 @@ import { mkdtemp, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
-import { givenCandidate } from "../../operations/detect/given-request.ts";
 import { withoutCredentials } from "./credentials.ts";
 import { curlRequest } from "./curl-request.ts";
 
@@ -96,7 +95,7 @@ test.each([
 
 test("a type that only begins like JSON is kept", () => {
   const { sample } = read("curl localhost -H 'content-type: application/json-patch+json' -d '[]'");
-  expect(givenCandidate(sample, null).samples[0].headers).toEqual({ "content-type": "application/json-patch+json" });
+  expect(sample.headers).toEqual({ "content-type": "application/json-patch+json" });
 });
 
 test("credentials move into the environment, under the name that it has for them already", () => {
@@ -127,7 +126,7 @@ test("-F gives a multipart form that a parser reads", async () => {
   const { sample } = curlRequest([
     `curl localhost -F a=1 -F 'a="x;y"' -F 'b={};type=application/json' --form-string c=@d`,
   ]);
-  const [{ method, headers, body }] = givenCandidate(sample, null).samples;
+  const { method, headers, body } = sample;
   const form = await new Request("http://localhost", { method, headers, body }).formData();
   expect([...form].map((pair) => pair.join("="))).toEqual(["a=1", "a=x;y", "b={}", "c=@d"]);
 });

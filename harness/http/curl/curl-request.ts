@@ -72,11 +72,6 @@ export function curlRequest(words: readonly string[]): CurlRequest {
   };
 }
 
-/** Returns the command's URL without reading any file that the command names. */
-export function curlUrl(words: readonly string[]): URL {
-  return urlOf(optionsOf(words).filter(({ name }) => name === "url"));
-}
-
 /** The options that `curlRequest` leaves to its caller, who must honour each or name it in a warning. */
 export function connectionOptions(words: readonly string[]): readonly CurlOption[] {
   return optionsOf(words).filter(({ name }) => !OF_THE_REQUEST.test(name) && !WITHOUT_EFFECT.test(name));

@@ -1,12 +1,3 @@
-/**
- * A target file has no setting for multipart forms. So such a body is written as text, and its fields are found by
- * patterns.
- *
- * `FormData` cannot write that text: its boundary is random, and it turns a field with a type into a file. Nor does it
- * tell where a field is in the text.
- */
-import type { KeyPlace } from "./key-place.ts";
-
 const BOUNDARY = "idemproof-boundary";
 export const MULTIPART_TYPE = `multipart/form-data; boundary=${BOUNDARY}`;
 
@@ -29,14 +20,4 @@ export function multipartFields(body: string): readonly { name: string; value: s
     value,
     pattern: String.raw`name="${name}"\r\n\r\n(.*?)\r\n`,
   }));
-}
-
-/**
- * The multipart fields that hold neither the key nor a placeholder. Repeated names are dropped, because a pattern finds
- * only the first field with a name.
- */
-export function freeParts(body: string, key: KeyPlace): ReturnType<typeof multipartFields> {
-  return multipartFields(body)
-    .filter(({ name }, index, all) => all.findIndex((one) => one.name === name) === index)
-    .filter(({ pattern, value }) => !value.includes("${") && !("body" in key && key.body === pattern));
 }

@@ -3,8 +3,8 @@ import { parse } from "yaml";
 import { temporaryFiles } from "../../dev/testing/temporary-files.ts";
 import { ProjectFiles } from "../../service/source/project-files.ts";
 import { parseTarget } from "../../target-file/target-file.ts";
-import { notATarget } from "../operations/run.ts";
 import { jobProposals } from "./job-commands.ts";
+import { notATarget } from "./survey-run.ts";
 
 async function proposed(files: Record<string, string>): Promise<string> {
   const place = { start: { migrate: ".venv/bin/python3 manage.py migrate" } };

@@ -8,14 +8,14 @@ import type { SeenCall } from "../../service/mocks/seen-call.ts";
 import type { RunningTarget } from "../../service/running-target.ts";
 import { readyPathsIn } from "../../service/source/routes.ts";
 import { mapIn, valueIn } from "../../target-file/file-value.ts";
-import { sendsCallKeys, withKeysAt } from "../operations/call-keys.ts";
-import { withStart } from "../operations/trial.ts";
-import { withAnsweredCalls } from "../operations/unanswered.ts";
+import { sendsCallKeys, withKeysAt } from "../proposal/call-keys.ts";
 import { journeyTarget } from "../proposal/draft.ts";
 import type { Given } from "../proposal/proposal.ts";
+import { withStart } from "../proposal/proposal.ts";
 import { readyRequest } from "../proposal/ready.ts";
 import { isDraft, journeysText } from "../proposal/target-text.ts";
 import { LimitedTest } from "../recovery/rate-limit.ts";
+import { withAnsweredCalls } from "../recovery/unanswered.ts";
 import type { Session } from "../session.ts";
 import { hasTables, lookedDatabase } from "../start/database.ts";
 import { singleStart } from "../start/single-start.ts";
@@ -28,12 +28,12 @@ import { type Look, type Proof, provedForRun } from "./test-for-run.ts";
 import { runTest } from "./test-run.ts";
 import { withSharedMock } from "./uncalled-mocks.ts";
 
-/** `untested` lists the routes that were recorded, but are not part of any journey. */
+/** `untested` lists the routes that are not part of any journey. After a failure, the draft describes `drafted`. */
 export async function initJourneys(
   first: Given,
   known: readonly string[],
   session: Session,
-  untested: readonly string[] = [],
+  { untested = [], drafted = first }: { readonly untested?: readonly string[]; readonly drafted?: Given } = {},
 ): Promise<Summary> {
   const { output, handOver } = session;
   const journeys = Object.keys(first.journeys ?? {});
@@ -45,10 +45,7 @@ export async function initJourneys(
     proof = await provedEitherWay(proof.given, name, session, { asTest: proved, lookAt }).catch(
       async (error: unknown) => {
         if (!(error instanceof Failure)) throw error;
-        throw await output.failure(error, withLikelyKind(first, name, session, error), {
-          candidates: [],
-          notes: known,
-        });
+        throw await output.failure(error, withLikelyKind(drafted, name, session, error), known);
       },
     );
     requests += proof.requests;
@@ -100,7 +97,7 @@ async function provedAlone(given: Given, name: string, session: Session): Promis
  * Call this before the service starts. The returned function completes `given` with what the service does during its
  * test.
  */
-function lookAt(given: Given, session: Session): Look {
+export function lookAt(given: Given, session: Session): Look {
   const { files } = session;
   const sinceMs = Date.now();
   return async (running, signal, test) => {
@@ -129,7 +126,7 @@ function lookAt(given: Given, session: Session): Look {
       ...keyed,
       requests: requests.length,
       tookMs: (running.folder?.startMs ?? 0) + performance.now() - testFrom,
-      ...(await withDatabase(keyed.given, { running, sinceMs, signal }, session)),
+      ...("start" in given.place && (await withDatabase(keyed.given, { running, sinceMs, signal }, session))),
     };
   };
 }
@@ -140,9 +137,7 @@ async function withDatabase(
   started: { readonly running: RunningTarget; readonly sinceMs: number; readonly signal: AbortSignal },
   { options }: Session,
 ): Promise<Pick<Proof, "given" | "on">> {
-  // Installs no change tracking, because a run may take over this database.
-  const own = { ...given.own, tables: { ...mapIn(given.own, ["tables"]), watch: false } };
-  const looked = await lookedDatabase(options, { given: { ...given, own }, ...started });
+  const looked = await lookedDatabase(options, { given, ...started });
   if (looked === null) return { given };
   await using _ = looked.database;
   const isFile = looked.on.startsWith("sqlite");

@@ -4,8 +4,6 @@ import { ownCommand } from "../../api/own-command.ts";
 import { routeGroupsOf, saveSnapshots } from "../../api/reports/save-snapshots.ts";
 import { ONLY_PROGRESS } from "../../api/run/only-progress.ts";
 import { routeSearchOf } from "../../api/run/routes-in-code.ts";
-import { loadScenarios } from "../../api/scenarios.ts";
-import { withRouteChoice } from "../../api/target/route-selection.ts";
 import { interruption } from "../../api/terminal/interruption.ts";
 import { Failure } from "../../core/fail.ts";
 import { routeQuestions } from "../../journeys/judge/repeat-question.ts";
@@ -15,11 +13,11 @@ import { manyListeners } from "../../operations/run/running-order.ts";
 import { mapIn, valueIn } from "../../target-file/file-value.ts";
 import { parseTarget } from "../../target-file/target-file.ts";
 import { YamlSource } from "../../target-file/text/yaml-source.ts";
-import { asStarted, judged, notATarget } from "../operations/run.ts";
 import { databaseOf, type InitOptions } from "../options.ts";
 import { journeyTarget } from "../proposal/draft.ts";
 import type { Given } from "../proposal/proposal.ts";
 import type { Summary } from "../summary.ts";
+import { asStarted, judged, notATarget } from "./survey-run.ts";
 
 interface Survey extends Pick<Summary, "notes" | "refusal" | "advice" | "lacksSnapshots"> {
   /** The journeys whose tests need the ids that the database gives by default. */
@@ -64,12 +62,17 @@ export async function initSnapshots(text: string, given: Given, options: InitOpt
   const started = mapIn(asStarted(new YamlSource(text).value, valueIn(given.place, ["start", "sandbox"])), []);
   // Uses one replica. Baseline runs go only to the first, and a second would double the cost of each start.
   const file = { ...started, start: { ...mapIn(started, ["start"]), replicas: 1 } };
-  const scenarios = (await loadScenarios(["journey"])).map((one) => withRouteChoice(one, { isSurvey: true }));
   try {
     const target = parseTarget(file, given.directory ?? ".", notATarget, "journeys");
     const choices = { database: databaseOf(options, true), allowHost: options.allowHost ?? [] };
     const listing = { ...target, routesInCode: await routeSearchOf(target) };
-    const judgement = await judged(listing, choices, signal, scenarios, { watch: ONLY_PROGRESS, needsNoVerdict: true });
+    const judgement = await judged(
+      listing,
+      choices,
+      signal,
+      { isSurvey: true },
+      { watch: ONLY_PROGRESS, needsNoVerdict: true },
+    );
     const groups = routeGroupsOf(judgement);
     interrupted.throwIfAborted();
     const hasAllRepeats = groups.length > 0 && groups.every(({ facts }) => facts.repeat || !facts.isUnfinished);

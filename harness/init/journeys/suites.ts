@@ -9,10 +9,10 @@ import { NoRequests, SuiteFailure } from "../../journeys/record/suite/suite-fail
 import { testFilesIn, usesInProcessClient } from "../../journeys/record/suite/test-files.ts";
 import { EMBEDDED } from "../../service/backend.ts";
 import { mapIn, valueIn } from "../../target-file/file-value.ts";
-import { withStart } from "../operations/trial.ts";
 import { onPostgres } from "../project/stacks/django-settings.ts";
 import { journeyTarget } from "../proposal/draft.ts";
 import type { Given } from "../proposal/proposal.ts";
+import { withStart } from "../proposal/proposal.ts";
 import { isDraft } from "../proposal/target-text.ts";
 import { causesOf } from "../recovery/lead.ts";
 import type { Session } from "../session.ts";

@@ -1,7 +1,6 @@
 /** Decides whether `init` writes journeys or operations, and which test commands the journeys run. */
 import { parse, relative, resolve } from "node:path";
 import { shellWord } from "../../core/shell-word.ts";
-import { isWrite } from "../../http/actions/request/routes.ts";
 import type { Written } from "../../http/samples/sample.ts";
 import { mapIn, valueIn } from "../../target-file/file-value.ts";
 import type { Arguments } from "../arguments.ts";
@@ -12,14 +11,12 @@ import { allowedIn, STORE_ADDRESS } from "../start/sandbox.ts";
 
 const FIXED_STORE = /^(jdbc:)?(postgres|mysql|mariadb|redis|mongodb)[\w+]*:\/\/(?!.*(\$\{(?!env:)|\.invalid))/;
 
-/** Any option that describes a request means that the user wants operations. */
-export function wantsJourneys({ traffic, partial, words, payloads }: Arguments, options: InitOptions): boolean {
+/** A file with operations or callers gets more operations, and so does a recording from which options choose. */
+export function wantsJourneys({ traffic, partial }: Arguments, options: InitOptions): boolean {
   const { operations, request, header, keyHeader, keyField } = options;
-  if (operations || (request ?? header ?? keyHeader ?? keyField) !== undefined) return false;
+  if (operations || (traffic !== null && (request ?? header ?? keyHeader ?? keyField) !== undefined)) return false;
   const has = (key: string): boolean => partial?.value[key] !== undefined;
-  if (traffic === null) return words.length + payloads.length === 0 && has("journeys");
-  if (options.record || has("journeys")) return true;
-  return traffic.saved.requests.some(({ request }) => isWrite(request)) && !has("operations") && !has("callers");
+  return options.record || has("journeys") || !["operations", "deliveries", "callers"].some(has);
 }
 
 /**

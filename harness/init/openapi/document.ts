@@ -1,194 +1,146 @@
-/** Chooses the operations of an OpenAPI document for `init`, and says why the others are not chosen. */
+/** Plans the requests of an OpenAPI document, and says why it leaves any out. */
 
 import { Failure } from "../../core/fail.ts";
 import { shellWord } from "../../core/shell-word.ts";
-import { placeInWords, USUAL_PLACE } from "../../http/samples/key-place.ts";
-import { looksScheduled } from "../../http/samples/route-words.ts";
-import { type Candidate, distinct, openParameter, type Sample, type Written } from "../../http/samples/sample.ts";
-import { oneLine } from "../../http/shown-response.ts";
+import { type KeyPlace, USUAL_PLACE } from "../../http/samples/key-place.ts";
+import { endsWithRoute, segmentsOf } from "../../http/samples/route-words.ts";
+import { distinct, type Sample, type Written } from "../../http/samples/sample.ts";
 import type { Headers } from "../../model/target/operation.ts";
-import { callerHeaders, withBody, withoutKey } from "../../operations/detect/given-request.ts";
+import { withBody } from "../../operations/detect/given-request.ts";
 import { type ApiDocument, mapOf } from "../../service/openapi/document.ts";
-import type { Dialog } from "../dialog.ts";
-import type { InitChoices, InitSource } from "../operations/choices.ts";
-import { choose, named, type Offer, offered, whyNone, withScheduled } from "../operations/offers.ts";
-import { needlessByMethod } from "../proposal/key-need.ts";
-import { isWebhookRoute } from "../webhooks/payload.ts";
-import { loginRequest } from "./accounts.ts";
+import { isAccount, type Plan, type Planned, TOKEN } from "../requests/plan.ts";
+import { makersOf } from "../requests/references.ts";
+import { type Choices, withKey } from "../requests/request-options.ts";
+import { hasPassword, withAccount } from "./accounts.ts";
 import { bodiesOf } from "./bodies.ts";
-import { candidateOf } from "./candidate.ts";
-import { isDestructive } from "./meaning.ts";
-import { healthPathsOf, hintAtKeys, lineOf, successOf, type Write, writesOf } from "./operations.ts";
-import { type Credentials, credentialsOf } from "./security.ts";
-import { creatingSetups } from "./setup-plan.ts";
+import { isDestructive, onlyReads, stageOf } from "./meaning.ts";
+import { lineOf, readsOf, returnedBy, type Write, writesOf } from "./operations.ts";
+import { pathExamples, requestFor } from "./request.ts";
+import { credentialsOf } from "./security.ts";
 
-/** The most operations to try by default. Each costs about 70 requests, and makes later runs longer. */
-const TRIED_MAX = 8;
-const LISTED_MAX = 8;
-
-/** The settings that are already known from the command-line options and the partial target file. */
-interface Known {
-  readonly isStarted: boolean;
-  readonly urls: readonly string[];
-  /** The operations that the user wrote in the partial target file. */
-  readonly own: readonly Candidate[];
-  readonly hasCallers: boolean;
-  /**
-   * True if the project has a scheduled job. Testing it needs a request that creates an item for the job to process.
-   */
-  readonly hasJobs?: boolean;
+interface Context extends Choices {
+  /** The URLs of a running service. Undefined if `init` starts the service, which then has no real data or users. */
+  readonly urls: readonly string[] | undefined;
 }
 
-export async function fromDocument(
-  { root, unread, title }: ApiDocument & { readonly title: string },
-  choices: InitChoices,
-  known: Known,
-  dialog: Dialog,
-): Promise<InitSource> {
-  const { isStarted, urls, hasCallers } = known;
+/** Limits the reads, which only look for the ids of seed data. */
+const READS_MAX = 20;
+
+export function documentPlan({ root, unread }: ApiDocument, context: Context): Plan {
   // If `--url` has a path, that path is the prefix of every request, so drop the document's base path.
-  const hasBase = urls.some((one) => /\/\/[^/]+\/[^?#]/.test(one));
+  const hasBase = context.urls?.some((one) => /\/\/[^/]+\/[^?#]/.test(one));
   const writes = writesOf(root).map((write) => (hasBase ? { ...write, path: write.ownPath } : write));
-  const isTried = isStarted || urls.length > 0;
-  const hint = hintAtKeys(root, writes);
-  const own = known.own.map((one) => completed(one, writes, choices));
-  const isNamed = choices.requests.length + own.length > 0;
-  // Guessing is safe if `init` starts the service, because the service then has a separate database.
-  const mayGuess = isStarted || choices.key !== null || (isTried && hint !== null);
-  const offers = isNamed
-    ? choices.requests.map((request) => named(request, writes, choices.key))
-    : withScheduled(offered(writes, choices.key, mayGuess, known.hasJobs), isStarted ? writes : []);
-  const chosen = isNamed
-    ? offers
-    : await choose(offers, choices.body !== null ? 1 : isTried ? TRIED_MAX : offers.length, dialog);
-  const places = new Set(chosen.map(({ key }) => placeInWords(key)));
-  if (places.size > 1)
-    throw new Failure(
-      "usage",
-      oneLine(`found keys in ${[...places].join(" and ")}, expected one place for one file: write a file for each`),
-    );
-  const candidates = [...own];
-  for (const offer of chosen) {
-    // An example id may refer to real data, unless `init` started the service with a separate database.
-    const mayInvent = isStarted || (isNamed && !isDestructive(offer.write));
-    const candidate = { ...candidateFor(offer, writes, choices, mayInvent), isNamed };
-    candidates.push(choices.body === null && chosen.length <= TRIED_MAX ? await dialog.body(candidate) : candidate);
-  }
-  const others = offers.filter((offer) => !chosen.includes(offer)).map(({ write }) => write);
-  const needless = writes.filter((write) => !isNamed && write.key === null && needlessByMethod(write));
-  const harmless = writes.find((write) => write.method === "POST" && !isDestructive(write));
-  const first = chosen[0]?.write ?? harmless;
-  const headers = callerHeaders(choices.headers, candidates[0]?.key ?? USUAL_PLACE);
-  const source = {
-    candidates,
-    caller: first === undefined || hasCallers ? { headers } : callerOf(credentialsOf(root, first), headers, isTried),
-    askedCaller: first === undefined ? undefined : askedCaller(root, first, writes),
-    origin: null,
-    readyPaths: healthPathsOf(root),
-    leftOut: others.map((write) => ({ line: lineOf(write), why: whyNotTried(write) })),
-    webhooks: (isNamed ? [] : writes.filter(receivesWebhooks)).map((write) => candidateOf(write, USUAL_PLACE, [])),
+  const named = new Map(context.requests.map((request) => [writeAt(request, writes), request.path]));
+  const hasLogin = writes.some((write) => stageFor(write) === "login");
+  const headersOf = (write: Write): Headers => ({
+    ...credentialsFor(root, write, context, hasLogin),
+    ...context.headers,
+  });
+  const all = new Map(writes.map((write) => [write, plannedFor(write, headersOf(write), named.get(write), context)]));
+  const chosen = named.size === 0 ? [...all.values()] : withPreparation([...all.values()], context);
+  const leftOut = [...all].flatMap(([write, planned]) => {
+    const why = planned.isNamed || !chosen.includes(planned) ? null : whyNotSent(write, planned, chosen, context);
+    return why === null ? [] : { line: planned.line, why };
+  });
+  const reads = readsOf(root).slice(0, READS_MAX);
+  const hasKey = context.key !== null || named.size > 0 || writes.some(({ key }) => key !== null);
+  return {
+    requests: chosen.filter(({ line }) => !leftOut.some((one) => one.line === line)),
+    reads: reads.map((read) => withHeaders(requestFor(read, "", null), headersOf(read))),
+    leftOut,
     notes: [
-      ...listed("references that were not followed", unread),
-      ...listed("these need no key, because PUT and DELETE are idempotent", needless.map(lineOf)),
-      ...listed(
-        "not sent, because they are destructive (name one with --request)",
-        others.filter(isDestructive).map(lineOf),
-      ),
-      ...listed("not in this file (choose with --request)", others.filter((one) => !isDestructive(one)).map(lineOf)),
+      ...(unread.length === 0 ? [] : [`references that were not followed: ${unread.join(", ")}`]),
+      ...(hasKey ? [] : ["the document declares no idempotency key. If the service takes one, add --key-header"]),
     ],
+    login: writes.map((write) => loginFor(root, write, context)).find(Boolean),
   };
-  if (candidates.length > 0) return source;
-  const drafted =
-    harmless === undefined ? [] : [{ ...candidateOf(harmless, USUAL_PLACE, writes, isStarted), isKeyAssumed: true }];
-  return { ...source, candidates: drafted, problem: oneLine(`${title}: ${whyNone(writes, offers, hint)}`) };
 }
 
-/** Fills in the missing `setup` and body of an operation from the partial file, using the OpenAPI document. */
-function completed(candidate: Candidate, writes: readonly Write[], choices: InitChoices): Candidate {
-  const [sample] = candidate.samples;
-  if (openParameter(sample) === undefined && (sample.body !== "" || sample.ownSetup !== undefined)) return candidate;
-  const offer = named(sample, writes, candidate.isKeyAssumed ? null : candidate.key);
-  const body = sample.body === "" ? null : sample.body;
-  const found = candidateFor(offer, writes, { ...choices, body }, false);
-  const withHeaders = (one: Sample): Sample => ({ ...one, headers: { ...one.headers, ...sample.headers } });
-  const [first, ...others] = found.samples;
+/** The operation that `--request` names. Its path may have values in place of parameters. */
+function writeAt({ method, path }: Pick<Sample, "method" | "path">, writes: readonly Write[]): Write {
+  const fits = (route: string) => segmentsOf(route).length === segmentsOf(path).length && endsWithRoute(path, route);
+  const same = writes.filter((one) => one.method === method && (fits(one.path) || fits(one.ownPath)));
+  const write = same.find((one) => [one.path, one.ownPath].includes(path)) ?? same[0];
+  if (write !== undefined) return write;
+  const example = writes[0] ? `, such as ${lineOf(writes[0])}` : "";
+  throw new Failure("usage", `--request: found ${method} ${path}, expected an operation of the document${example}`);
+}
+
+function stageFor(write: Write): Planned["stage"] {
+  return stageOf(write, bodiesOf(write).some(hasPassword));
+}
+
+/** `path` is set if the user has named the operation. */
+function plannedFor(write: Write, headers: Headers, path: string | undefined, { body, key }: Context): Planned {
+  const stage = stageFor(write);
+  const isNamed = path !== undefined;
+  const isExact = isNamed && body !== null;
+  const takesKey = isNamed || (["POST", "PATCH"].includes(write.method) && !isAccount({ stage }));
+  const place: KeyPlace | null = write.key ?? (takesKey ? key : null) ?? (isNamed ? USUAL_PLACE : null);
+  const own = isNamed && path !== write.ownPath ? { ...write, path } : write;
+  const bodies = bodiesOf(write, stage).flatMap((one) => (hasPassword(one) ? withAccount(one) : one));
+  const made = isExact
+    ? [withKey(withBody(requestFor(own, "", null), body), place)]
+    : bodies.map((one) => requestFor(own, one, place));
+  // A key that the user gave as a header has a fixed value, so it must not replace `${key}`.
+  const keyed = made.map((one) =>
+    place && "header" in place ? withKey(withHeaders(one, headers), place) : withHeaders(one, headers),
+  );
+  const variants = distinct(keyed) as [Sample, ...Sample[]];
   return {
-    ...candidate,
-    ...found,
-    name: candidate.name,
-    isKeyAssumed: Boolean(candidate.isKeyAssumed && found.isKeyAssumed),
-    samples: [withHeaders(first), ...others.map(withHeaders)],
+    line: lineOf(write),
+    variants,
+    stage,
+    isNamed,
+    isExact,
+    examples: pathExamples(write),
+    returns: returnedBy(write),
   };
 }
 
-function whyNotTried(write: Write): string {
+function withHeaders(sample: Sample, headers: Headers): Sample {
+  return { ...sample, headers: { ...sample.headers, ...headers } };
+}
+
+/** The named requests, with those that create their user, their objects, and their funds. */
+function withPreparation(all: readonly Planned[], { urls }: Context): readonly Planned[] {
+  const needed = new Set(all.filter((one) => one.isNamed || (urls === undefined && isAccount(one))));
+  for (const request of needed) for (const maker of makersOf(request, all)) needed.add(maker);
+  const funds = (one: Planned) => one.stage === "funding" && makersOf(one, all).some((maker) => needed.has(maker));
+  return all.filter((one) => needed.has(one) || (urls === undefined && funds(one)));
+}
+
+function whyNotSent(write: Write, planned: Planned, all: readonly Planned[], { urls }: Context): string | null {
+  const advice = `To send it, add --request ${shellWord(planned.line)}`;
   if (write.type?.startsWith("multipart/")) return "it is an upload, and init cannot make its body";
-  const why = isDestructive(write) ? "it is destructive" : "it was not chosen";
-  return `${why}. To try it, add --request ${shellWord(lineOf(write))}`;
-}
-
-function receivesWebhooks(write: Write): boolean {
-  const { method, ownPath: path } = write;
-  return write.key === null && isWebhookRoute({ method, path, body: bodiesOf(write)[0] ?? "" });
-}
-
-function listed(title: string, items: readonly string[]): readonly string[] {
-  const more = items.length > LISTED_MAX ? `, and ${items.length - LISTED_MAX} more` : "";
-  return items.length === 0 ? [] : [`${title}: ${items.slice(0, LISTED_MAX).join(", ")}${more}`];
-}
-
-function candidateFor(offer: Offer, writes: readonly Write[], choices: InitChoices, mayInvent: boolean): Candidate {
-  const { write, key, isGuess, path } = offer;
-  const { body } = choices;
-  const candidate = candidateOf(write, key, writes, mayInvent);
-  const changed = ({ setup, ownSetup, ...sample }: Sample): Sample => {
-    const placed = { ...sample, path: path ?? sample.path };
-    const own = body === null ? placed : withoutKey(withBody(placed, body), candidate.key);
-    const isUsed = (steps: Written): boolean =>
-      (path === undefined && own.path.includes("${operation}")) ||
-      Object.keys(steps).some((name) => `${own.path}${own.body}`.includes(`\${${name}}`));
-    return { ...own, ...(setup && isUsed(setup) && { setup }), ...(ownSetup && isUsed(ownSetup) && { ownSetup }) };
-  };
-  const [first = candidate.samples[0], ...others] = distinct(candidate.samples.map(changed));
-  const isKeyAssumed = write.key === null && choices.key === null && !("path" in key);
-  const setups =
-    looksScheduled(write.path) && body === null
-      ? creatingSetups(writes.filter(({ path }) => !looksScheduled(path)))
-      : undefined;
-  return {
-    ...candidate,
-    isGuess,
-    isKeyAssumed,
-    ...(setups && { keyless: { setups } }),
-    samples: [first, ...others],
-  };
+  if (onlyReads(write) && !(write.key !== null && "header" in write.key)) return `it seems only to read. ${advice}`;
+  if (urls !== undefined && isAccount(planned)) return "init signs up no user at a running service";
+  // Without an id, it may empty the whole store or stop the service.
+  const hasObject = write.path.includes("{") || makersOf(planned, all).length > 0;
+  return isDestructive(write) && (urls !== undefined || !hasObject) ? `it is destructive. ${advice}` : null;
 }
 
 /**
- * The credentials to ask the user for. Prefers a login, because a service with an empty database has no other source of
- * tokens.
+ * The headers that identify the user. A service that `init` starts has no real user, so a credential whose variable is
+ * not set comes from its sign-up or login.
  */
-function askedCaller(root: Written, write: Write, writes: readonly Write[]): Written | undefined {
+function credentialsFor(root: Written, write: Write, context: Context, hasLogin: boolean): Headers {
+  const { caller } = credentialsOf(root, write);
+  const isUndeclared = hasLogin && (write.operation["security"] ?? root["security"]) === undefined;
+  const needsToken = "login" in caller || (isUndeclared && !isAccount({ stage: stageFor(write) }));
+  const own = Object.entries(mapOf(caller["headers"])).map(([name, value]) => [
+    name,
+    String(value).replace(/\$\{env:(\w+)\}/, (whole, variable) =>
+      context.urls || process.env[variable] ? whole : TOKEN,
+    ),
+  ]);
+  return { ...(needsToken && !context.urls && { authorization: `Bearer ${TOKEN}` }), ...Object.fromEntries(own) };
+}
+
+/** The login of OAuth, unless the user gave a token, or `init` has to sign up a user. */
+function loginFor(root: Written, write: Write, { urls, headers }: Context): Written | undefined {
   const { caller, variables } = credentialsOf(root, write);
-  const user = "${env:IDEMPROOF_AUTH_USER}";
-  const request = loginRequest(writes, { user, email: user, password: "${env:IDEMPROOF_AUTH_PASSWORD}" });
-  if ("login" in caller || request === undefined) return variables.length > 0 ? caller : undefined;
-  const login = writes.find(({ path }) => path === request.path) ?? write;
-  const token = successOf(login, 2).fields.find(({ pointer }) => /\/(access_?)?token$/i.test(pointer))?.pointer;
-  return { login: { request, ...(token !== undefined && { token }) } };
-}
-
-/**
- * The user's headers replace the credentials from the document. If their variables are not set, the service is tried
- * without them.
- */
-function callerOf({ caller, variables }: Credentials, headers: Headers, isTried: boolean): Written {
-  const asked = [...Object.keys(mapOf(caller["headers"])), "authorization"];
-  if (asked.some((name) => name in headers)) return { headers };
-  const missing = variables.filter((name) => !process.env[name]);
-  if (missing.length > 0)
-    process.stderr.write(`the document asks for credentials: set ${missing.join(", ")}, or give --header\n`);
-  return isTried && missing.length > 0
-    ? { headers }
-    : { ...caller, headers: { ...mapOf(caller["headers"]), ...headers } };
+  const isUsable =
+    !("authorization" in headers) && (urls !== undefined || variables.every((name) => process.env[name]));
+  return isUsable && "login" in caller ? mapOf(caller["login"]) : undefined;
 }

@@ -7,7 +7,7 @@ import { checkHosts } from "../../api/target/hosts.ts";
 import { interruption } from "../../api/terminal/interruption.ts";
 import { Failure } from "../../core/fail.ts";
 import { lossInWords, sendOnce } from "../../http/burst/send-once.ts";
-import type { Headers, Outcome } from "../../model/target/operation.ts";
+import type { Outcome } from "../../model/target/operation.ts";
 import { type ApiDocument, BYTES_MAX, readDocument } from "../../service/openapi/document.ts";
 import { USUAL_PATHS } from "../../service/openapi/usual-paths.ts";
 
@@ -24,7 +24,7 @@ export async function documentAt(address: string, allowed: readonly string[]): P
     const message = `${shown} is not on this machine. If init may download it, add --allow-host ${url.hostname}`;
     throw new Failure("usage", message, { cause: error });
   }
-  const outcome = await get(new URL(url.origin), `${url.pathname}${url.search}`, {}, interruption());
+  const outcome = await get(new URL(url.origin), `${url.pathname}${url.search}`, interruption());
   if (outcome.kind === "responded" && outcome.status === 200)
     return readDocument(shown, Buffer.from(outcome.body.text));
   const got = outcome.kind === "responded" ? outcome.status : lossInWords(outcome, TIMEOUT_MS);
@@ -36,11 +36,10 @@ export async function documentAt(address: string, allowed: readonly string[]): P
 export async function servedDocument(
   base: URL,
   hints: readonly string[],
-  headers: Headers,
   signal: AbortSignal,
 ): Promise<(ApiDocument & { readonly path: string }) | null> {
   for (const path of new Set([...hints, ...USUAL_PATHS])) {
-    const outcome = await get(base, path, headers, signal);
+    const outcome = await get(base, path, signal);
     if (outcome.kind === "refused")
       throw new Failure(
         "target-lost",
@@ -54,7 +53,7 @@ export async function servedDocument(
   return null;
 }
 
-function get(base: URL, path: string, own: Headers, signal: AbortSignal): Promise<Outcome> {
-  const request = { method: "GET", path, headers: { accept: "application/json, */*", ...own }, body: "" };
+function get(base: URL, path: string, signal: AbortSignal): Promise<Outcome> {
+  const request = { method: "GET", path, headers: { accept: "application/json, */*" }, body: "" };
   return sendOnce(base, request, { timeoutMs: TIMEOUT_MS, bytesMax: BYTES_MAX, signal });
 }

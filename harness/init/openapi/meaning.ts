@@ -1,5 +1,7 @@
 /** Classifies an OpenAPI operation by the words in its path, id, and summary. */
+import { isLoginPath } from "../../http/samples/route-words.ts";
 import type { Written } from "../../http/samples/sample.ts";
+import type { Stage } from "../requests/plan.ts";
 
 interface Described {
   readonly method: string;
@@ -9,6 +11,10 @@ interface Described {
 
 const DESTROYS =
   /^(delete|remove|purge|drop|destroy|wipe|truncate|reset|clear|erase|revoke|terminate|shutdown|flush|prune|archive|deactivate|disable|suspend|cancel|void|close|kill|abort|stop|restart|restore|rollback|rotate|redact|anonymi[sz]e|expire|evict|clean|cleanup|uninstall|unsubscribe|detach|overwrite|ban)s?$|^(deletion|removal|cancell?ation|termination|revocation)s?$/;
+const UNDOES = /^(refund|reverse|reversal|return|reject|decline|release|dispute|chargeback|fail)s?$/;
+const FUNDS = /^(deposit|credit|topup|top|fund|restock|replenish)s?$/;
+const SIGN_UP = /(regist\w+|sign-?up|users?|accounts?|customers?)\/?$/i;
+const ENDS_A_SESSION = /log[-_]?out|sign[-_]?out|passw/i;
 const READS = /^(search|filter|query|count|list|lookup|find|paginate|history|preview|validate|read|get|fetch)$/;
 const MOVES_MONEY = /payment|order|charge|transfer|refund|payout|transaction|capture|checkout|invoice|cart|booking/i;
 const SERVES_THE_API =
@@ -19,7 +25,20 @@ const SERVES_THE_API =
  */
 export const METHODS = ["POST", "PATCH", "PUT", "DELETE"];
 
-/** `init` sends a destructive operation only if the user names it. */
+/** When to send the operation. `hasPassword` tells a sign-up from the creation of another object. */
+export function stageOf(write: Described, hasPassword: boolean): Stage {
+  const { method, ownPath } = write;
+  const words = wordsIn(fixedPart(write).split("/").findLast(Boolean) ?? "");
+  if (method === "POST" && hasPassword && SIGN_UP.test(ownPath)) return "sign-up";
+  if (method === "POST" && hasPassword && isLoginPath(ownPath)) return "login";
+  if (ENDS_A_SESSION.test(ownPath)) return "logout";
+  if (method === "DELETE") return "deletion";
+  if (isDestructive(write) || words.some((word) => UNDOES.test(word))) return "undoing";
+  if (method !== "POST") return "change";
+  return words.some((word) => FUNDS.test(word)) ? "funding" : "creation";
+}
+
+/** Whether the operation deletes or ends something. */
 export function isDestructive(write: Described): boolean {
   const { summary, operationId } = write.operation;
   const words = wordsIn(`${fixedPart(write)} ${operationId ?? ""} ${summary ?? ""}`);

@@ -3,9 +3,10 @@ import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
 import { shopServer } from "../../dev/testing/shop-server.ts";
-import { USUAL_PLACE } from "../../http/samples/key-place.ts";
 import { readDocument } from "../../service/openapi/document.ts";
-import { candidateOf } from "./candidate.ts";
+import { operationsFrom } from "../operations/from-steps.ts";
+import { unsentSteps } from "../operations/unsent-steps.ts";
+import { documentPlan } from "./document.ts";
 import { isDestructive } from "./meaning.ts";
 import { lineOf, writesOf } from "./operations.ts";
 import { credentialsOf } from "./security.ts";
@@ -26,11 +27,8 @@ async function read(entry: object, others: object = {}) {
   }
   const document = await readDocument(join(folder, "api.json"));
   const writes = writesOf(document.root);
-  return {
-    ...document,
-    writes,
-    candidates: writes.map((write) => candidateOf(write, write.key ?? USUAL_PLACE, writes)),
-  };
+  const plan = documentPlan(document, { requests: [], body: null, headers: {}, key: null, urls: undefined });
+  return { ...document, writes, plan, variants: plan.requests[0]?.variants ?? [] };
 }
 
 test.each([
@@ -60,7 +58,7 @@ test("payments come first, PUT comes last, reads never, and a server gives only 
 test("files may have equal names and refer to each other, and a URL is never fetched", async () => {
   await using server = await shopServer();
   const item = { post: json({ $ref: "./body.json" }) };
-  const { candidates, unread } = await read(
+  const { writes, variants, unread } = await read(
     {
       paths: {
         "/a": { $ref: "a/item.json" },
@@ -76,20 +74,19 @@ test("files may have equal names and refer to each other, and a URL is never fet
       "b/body.json": map({ idempotencyKey: text, other: { $ref: "../a/body.json" } }),
     },
   );
-  expect(candidates.map(({ key }) => key)).toEqual([{ body: "/idempotency_key" }, { body: "/idempotencyKey" }]);
-  expect(candidates[0]?.samples[0].body).toContain('{"other":');
+  expect(writes.map(({ key }) => key)).toEqual([{ body: "/idempotency_key" }, { body: "/idempotencyKey" }]);
+  expect(variants[0]?.body).toContain('{"other":');
   expect(unread).toEqual([`${server.url}/c (a URL is never fetched)`, "#/gone (it points to nothing)"]);
   expect(server.received).toEqual([]);
 });
 
-test("an example comes first, loses its key, and cannot read the environment", async () => {
+test("an example comes first, gets a new key, and cannot read the environment", async () => {
   const schema = map({ amount: { type: "integer" }, all: { additionalProperties: map({ idempotency_key: text }) } });
-  const { candidates } = await read({
+  const { variants } = await read({
     paths: { "/a": { post: json(schema, { note: "${env:HOME}", all: { x: { idempotency_key: "k" } } }) } },
   });
-  expect(candidates[0]?.key).toEqual({ body: "/all/x/idempotency_key" });
-  expect(candidates[0]?.samples[0].body).toBe('{"note":"$${env:HOME}","all":{"x":{}}}');
-  expect(candidates[0]?.samples[1]?.body).toContain('"amount":1');
+  expect(variants[0]?.body).toBe('{"note":"$${env:HOME}","all":{"x":{"idempotency_key":"${key}"}}}');
+  expect(variants[1]?.body).toContain('"amount":100');
 });
 
 test("a made value fits the pattern of its field", async () => {
@@ -98,8 +95,20 @@ test("a made value fits the pattern of its field", async () => {
     zip: { ...text, pattern: "^[0-9]{5}$" },
     odd: { ...text, pattern: "(?P<" },
   });
-  const { candidates } = await read({ paths: { "/a": { post: json(schema) } } });
-  expect(candidates[0]?.samples[0].body).toBe('{"currency":"USD","zip":"12345","odd":"string"}');
+  const { variants } = await read({ paths: { "/a": { post: json(schema) } } });
+  expect(variants[0]?.body).toBe('{"currency":"USD","zip":"12345","odd":"string"}');
+});
+
+test("a new account gets its optional balance, and the sides of a transfer differ", async () => {
+  const number = { type: "integer" };
+  const schema = { ...map({ owner: text, balance: { ...number, default: 0 }, note: text }), required: ["owner"] };
+  const { plan } = await read({
+    paths: { "/a": { post: json(schema) }, "/b": { post: json(map({ from_id: number, to_id: text })) } },
+  });
+  expect(plan.requests.map(({ variants }) => JSON.parse(variants[0].body))).toEqual([
+    { owner: "${operation}", balance: 100_000 },
+    { from_id: 1, to_id: "2" },
+  ]);
 });
 
 test("required parameters get their examples", async () => {
@@ -109,9 +118,10 @@ test("required parameters get their examples", async () => {
     required: true,
     schema: { example: "a b" },
   }));
-  const { candidates } = await read({ paths: { "/a/{id}": { parameters, post: header("Idempotency-Key") } } });
-  expect(candidates[0]?.samples).toEqual([
-    { method: "POST", path: "/a/a%20b?id=a+b", headers: { id: "a b" }, body: "" },
+  const { plan, variants } = await read({ paths: { "/a/{id}": { parameters, post: header("Idempotency-Key") } } });
+  expect(plan.requests[0]?.examples).toEqual({ id: "a%20b" });
+  expect(variants).toEqual([
+    { method: "POST", path: "/a/{id}?id=a+b", headers: { id: "a b", "idempotency-key": "${key}" }, body: "" },
   ]);
 });
 
@@ -143,9 +153,9 @@ test("Swagger 2 is read too, and another file is refused with a reason", async (
   await expect(read({ openapi: undefined })).rejects.toThrow("expected an OpenAPI document");
 });
 
-test("a filter is no key, and a search is no write", async () => {
+test("a filter is no key, and a search or a purge is named but not sent", async () => {
   const filter = map({ idempotency_key: map({ any_: { type: "array" } }) });
-  const { writes } = await read({
+  const { writes, plan } = await read({
     paths: {
       "/runs/bulk_delete": { post: json(map({ runs: filter })) },
       "/runs/filter": { post: json(map({ idempotency_key: text })) },
@@ -153,33 +163,30 @@ test("a filter is no key, and a search is no write", async () => {
       "/runs": { post: json(map({ idempotency_key: { anyOf: [text, { type: "null" }] } })) },
     },
   });
-  expect(writes.filter(({ key }) => key !== null).map(lineOf)).toEqual(["POST /runs"]);
+  expect(writes.filter(({ key }) => key !== null).map(lineOf)).toEqual(["POST /runs/filter", "POST /runs"]);
+  expect(plan.requests.map(({ line }) => line)).toEqual(["POST /runs/retag", "POST /runs"]);
+  expect(plan.leftOut.map(({ line }) => line)).toEqual(["POST /runs/filter", "POST /runs/bulk_delete"]);
   expect(writes.filter(isDestructive).map(lineOf)).toEqual(["POST /runs/bulk_delete"]);
 });
 
 test("setup makes what a path names, and before that what its own request names", async () => {
   const responses = { 201: { content: { "application/json": { schema: map({ data: map({ id: text }) }) } } } };
-  const { candidates } = await read({
+  const { plan } = await read({
     paths: {
       "/customers": { post: json(map({ email: text })) },
       "/payments": { post: { ...json(map({ customer_id: { type: "integer" } })), responses } },
-      "/payments/{id}/capture": { post: {} },
-      "/books/{name}": { put: { summary: "Create a book" } },
-      "/books/{book}/entries/{idempotency_key}": { put: {} },
+      "/payments/{id}/capture": { post: header("Idempotency-Key") },
     },
   });
-  const at = (line: string) => candidates.find((one) => one.line.endsWith(line));
-  expect(at("capture")?.samples[0]).toMatchObject({
-    path: "/payments/${payment_id}/capture",
-    ownSetup: {
-      customer_id: { request: { body: { email: "${key}@example.com" } }, value: "/id" },
-      payment_id: { request: { body: { customer_id: "${customer_id}" } }, value: "/data/id" },
+  const { described, leftOut } = operationsFrom(unsentSteps(plan).steps, null);
+  expect(described.map(({ written }) => written)).toMatchObject([
+    {
+      setup: {
+        customer_id: { request: { body: { email: "${operation}@example.com" } }, value: "/id" },
+        payment_id: { request: { body: { customer_id: "${customer_id}" } }, value: "/data/id" },
+      },
+      request: { path: "/payments/${payment_id}/capture" },
     },
-  });
-  expect(Object.keys(at("/payments")?.samples[0].setup ?? {})).toEqual(["customer_id"]);
-  expect(at("{idempotency_key}")).toMatchObject({ key: { path: "${key}" } });
-  expect(at("{idempotency_key}")?.samples[0]).toMatchObject({
-    path: "/books/${operation}/entries/${key}",
-    ownSetup: { new_name: { request: { method: "PUT", path: "/books/${operation}" } } },
-  });
+  ]);
+  expect(leftOut.map(({ line }) => line)).toEqual(["POST /customers", "POST /payments"]);
 });

@@ -4,7 +4,7 @@ import { isKeyField, isKeyHeader, type KeyPlace, PATH_PLACE } from "../../http/s
 import { nameAt, ranked, type Written } from "../../http/samples/sample.ts";
 import { listOf, mapOf, pathIn } from "../../service/openapi/document.ts";
 import { type Field, fieldsOf, isText, keyword } from "../../service/openapi/schema.ts";
-import { METHODS, onlyReads, rankOf } from "./meaning.ts";
+import { METHODS, rankOf } from "./meaning.ts";
 
 export interface Write {
   readonly method: string;
@@ -21,25 +21,20 @@ export interface Write {
   readonly key: KeyPlace | null;
   /** The name of the path parameter that holds the idempotency key, if any. */
   readonly keyParameter: string | undefined;
-  /** True if the key is not declared, and is only mentioned in the operation's summary or description. */
-  readonly isInProse: boolean;
 }
 
 const DESCRIBES_A_KEY = /idempoten(cy|t) (key|token|identifier|check)|for idempotency|ensur\w+ idempotency/i;
 const IN_A_FILTER = /(filters?|where|query|criteria|search)\//i;
 const HEADER_IN_PROSE = /\b(?:x-)?idempotency-key\b/i;
 
-/** The writing operations, with the most important to test first. Searches are left out. */
+/** The writing operations, with the most important to test first. */
 export function writesOf(root: Written): readonly Write[] {
   const writes = Object.entries(mapOf(root["paths"])).flatMap(([path, item]) =>
     METHODS.filter((method) => method.toLowerCase() in mapOf(item)).map((method) =>
       writeOf(root, path, mapOf(item), method),
     ),
   );
-  return ranked(
-    writes.filter((write) => !onlyReads(write) || (write.key !== null && "header" in write.key)),
-    rankOf,
-  );
+  return ranked(writes, rankOf);
 }
 
 export function lineOf({ method, path }: Write): string {
@@ -71,7 +66,6 @@ function writeOf(root: Written, path: string, item: Written, method: string): Wr
     media,
     key: declared ?? (inProse === undefined ? null : { header: inProse }),
     keyParameter,
-    isInProse: declared === null && inProse !== undefined,
   };
 }
 
@@ -119,34 +113,16 @@ function isSingleValue(field: Field): boolean {
   );
 }
 
-/** The document's GET paths that look like health checks. */
-export function healthPathsOf(root: Written): readonly string[] {
+/** The lists and other resources that need no id, such as `GET /products`. */
+export function readsOf(root: Written): readonly Write[] {
   return Object.entries(mapOf(root["paths"]))
-    .filter(([path, item]) => "get" in mapOf(item) && /^[\w/.-]*(health|ready|readiness|ping|alive)[\w/]*$/i.test(path))
-    .map(([path]) => `${basePath(root)}${path}`);
+    .filter(([path, item]) => "get" in mapOf(item) && !path.includes("{"))
+    .map(([path, item]) => writeOf(root, path, mapOf(item), "GET"));
 }
 
-/** Describes the operation's first documented 2xx response, with its body fields down to a depth of `levels`. */
-export function successOf(
-  { operation }: Write,
-  levels = 1,
-): { readonly status: number; readonly headers: readonly string[]; readonly fields: readonly Field[] } {
-  const [status = "200", response] =
-    Object.entries(mapOf(operation["responses"])).find(([code]) => /^2\d\d$/.test(code)) ?? [];
-  const { content, headers } = mapOf(response);
-  const [media] = Object.values(mapOf(content));
-  return {
-    status: Number(status),
-    headers: Object.keys(mapOf(headers)),
-    fields: fieldsOf(mapOf(media)["schema"], levels),
-  };
-}
-
-/** Describes evidence that an API takes keys although no operation declares one. Returns null if there is none. */
-export function hintAtKeys(root: Written, writes: readonly Write[]): string | null {
-  const responses = writes.map((write) => successOf(write));
-  if (responses.some(({ headers }) => headers.some(isKeyHeader))) return "its responses have a header for one";
-  if (responses.some(({ fields }) => fields.some(({ pointer }) => isKeyField(nameAt(pointer)))))
-    return "its responses have a field for one";
-  return HEADER_IN_PROSE.test(String(mapOf(root["info"])["description"])) ? "its introduction names one" : null;
+/** The JSON pointers of the operation's first documented 2xx response. */
+export function returnedBy({ operation }: Write): readonly string[] {
+  const [, response] = Object.entries(mapOf(operation["responses"])).find(([code]) => /^2\d\d$/.test(code)) ?? [];
+  const [media] = Object.values(mapOf(mapOf(response)["content"]));
+  return fieldsOf(mapOf(media)["schema"], 2).map(({ pointer }) => pointer);
 }

@@ -1,172 +1,204 @@
-/** Tries the operations against the service, asks the user the remaining questions, and writes the target file. */
+/** Writes the requests as operations, for a service that `init` cannot start or restore, or with `--operations`. */
 
-import { Failure, isUnauthorized, withGuess } from "../../core/fail.ts";
+import { checkHosts } from "../../api/target/hosts.ts";
+import { firstLook } from "../../api/terminal/first-look.ts";
+import { counted } from "../../core/counted.ts";
+import { Failure } from "../../core/fail.ts";
+import { isAboutAccount, lineOf } from "../../http/actions/request/routes.ts";
+import { endsWithRoute } from "../../http/samples/route-words.ts";
+import type { Written } from "../../http/samples/sample.ts";
+import { trafficTo } from "../../http/traffic.ts";
 import { withoutEnvironment } from "../../model/target/secrets.ts";
-import { routesIn } from "../../service/source/routes.ts";
-import { valueIn } from "../../target-file/file-value.ts";
+import { mapIn, valueIn } from "../../target-file/file-value.ts";
+import type { Arguments } from "../arguments.ts";
 import { withoutAssumedPostgres } from "../draft-marks.ts";
-import { foundWebhooks } from "../guessing/found-webhooks.ts";
-import { scheduledCommands } from "../guessing/scheduled-commands.ts";
-import { SeededFailure, tryWithSeed } from "../guessing/seeded-retry.ts";
-import { commandNamesIn } from "../partial.ts";
-import { additionsTo } from "../proposal/additions.ts";
-import { draftTarget } from "../proposal/draft.ts";
-import type { Proposal, ProposedOperation } from "../proposal/proposal.ts";
-import { isOn, type KeylessOperation } from "../proposal/proposal.ts";
-import { untriedProposal } from "../proposal/propose.ts";
-import { targetText } from "../proposal/target-text.ts";
-import { unseenRoutes, untestedNotes, untestedRoutes } from "../proposal/untested-routes.ts";
+import { lookAt } from "../journeys/journeys.ts";
+import type { Proof } from "../journeys/test-for-run.ts";
+import { freeName, journeysOf } from "../journeys/wanted-journeys.ts";
+import { bareTarget } from "../proposal/draft.ts";
+import { callersOf, contractOf, type Given, withStart } from "../proposal/proposal.ts";
+import { operationsText } from "../proposal/target-text.ts";
+import { rateLimitOf } from "../recovery/rate-limit.ts";
+import { EMPTY_PLAN, leftOutNote, type Plan } from "../requests/plan.ts";
+import { planAt, type Source } from "../requests/source.ts";
 import type { Session } from "../session.ts";
-import { blockNotes } from "../start/sandbox.ts";
+import { singleStart } from "../start/single-start.ts";
 import { NOTHING_SEEN, type Summary } from "../summary.ts";
-import { withGroups } from "../webhooks/groups.ts";
-import { withCallKeys, withoutStandInRace } from "./call-keys.ts";
-import type { InitSource } from "./choices.ts";
-import { settingOf, shortRun } from "./run.ts";
-import { adviceFor, refusalIn, runnable } from "./runnable.ts";
-import { askPermission, type Findings, type Trial } from "./trial.ts";
-import { withWrites } from "./writes.ts";
+import { refusalsOf } from "./check.ts";
+import { deliveryOf } from "./deliveries.ts";
+import { type Described, type Operations, operationsFrom } from "./from-steps.ts";
+import { type Step, unsentSteps } from "./unsent-steps.ts";
 
-const ONLY_REDIS = "effects: a run watches Redis. If it finds no effect there, it exits with 3";
-const RESPONSES_ONLY =
-  "a run that watches no effect cannot pass, and exits with 3. To judge the responses alone, set tables.undecided: warn";
-
-export async function initOperations(trial: Trial, source: InitSource, session: Session): Promise<Summary> {
-  const { output, dialog, isTried } = session;
-  const { options } = trial;
-  const requestsMax = isTried ? await askPermission(trial, dialog) : 0;
-  const tried = isTried ? await withCredentials(trial, source, session) : untried(trial);
-  const keyless: KeylessOperation[] = [];
-  for (const operation of tried.proposal.keyless) keyless.push(await dialog.once(operation));
-  const known = { ...tried.proposal, keyless, candidates: trial.candidates };
-  const webhooks = await foundWebhooks(tried.given, source.webhooks ?? [], { ...session, options, operations: known });
-  const found = { ...tried, given: webhooks.given };
-  const isAlone = found.proposal.operations.length === 0 && !keyless.some(isOn) && webhooks.lines.length === 0;
-  keyless.push(...scheduledCommands(found.given, trial.candidates, session.files, isAlone, found.proposal));
-  const remarks = keyless.flatMap(({ line, note, whyOff }) => [
-    ...(note === undefined ? [] : [`${line}: ${note}`]),
-    ...(whyOff === undefined ? [] : [`${line} is a comment in the file: ${whyOff}`]),
-  ]);
-  const notes = [...source.notes, ...remarks, ...found.proposal.notes, ...webhooks.notes, ...blockNotes(trial.given)];
-  const leftOut = [...found.proposal.leftOut, ...webhooks.leftOut, ...(source.leftOut ?? [])].map((one) => ({
-    ...one,
-    why: withoutEnvironment(one.why),
-  }));
-  const proposal = { ...found.proposal, keyless, notes, leftOut };
-  const commands = commandNamesIn(found.given.own);
-  const hasKeys = proposal.operations.length > 0;
-  if (!hasKeys && !keyless.some(isOn) && webhooks.lines.length + commands.length === 0) {
-    const shown = notes.map(withoutEnvironment);
-    const candidates =
-      keyless.length > 0 ? [] : source.candidates.filter(({ isNamed }, index) => isNamed || index === 0);
-    await output.leaveDraft(found.given, { candidates, leftOut }, shown, keyless);
-    return { ...NOTHING_SEEN, file: output.path, requests: found.requests, notes: shown };
-  }
-  const isDropped = valueIn(found.given.place, ["start", "env", "DATABASE_URL"]) === undefined;
-  const ownText = isDropped ? withoutAssumedPostgres(output.ownText) : output.ownText;
-  const operations: ProposedOperation[] = [];
-  for (const operation of proposal.operations) operations.push(isTried ? await dialog.outcome(operation) : operation);
-  const run = (one: Proposal, sent: number) =>
-    shortRun(
-      targetText(found.given, one, ownText),
-      settingOf(found.given, options, requestsMax - found.requests - sent),
-    );
-  const named = trial.candidates.filter(({ own, isNamed }) => own !== undefined || isNamed).map(({ line }) => line);
-  const { drafted, ran } =
-    (found.seesEffects || hasRedis(found.given)) && hasKeys
-      ? await runnable({ ...proposal, operations }, named, run)
-      : { drafted: { ...proposal, operations }, ran: null };
-  const keyed = withCallKeys(found.given, ran?.judgement);
-  const fair = keyed.notes.length > 0 ? withoutStandInRace(drafted) : drafted;
-  const judged = ran === null ? fair : withWrites(fair, ran.judgement);
-  // Searches the code for untested routes only if the user gave the requests. Otherwise `init` has already listed every
-  // route.
-  const routes = source.found === undefined && "start" in found.given.place ? routesIn(session.files) : [];
-  const explained = [...source.candidates, ...(source.webhooks ?? []), ...leftOut].map(({ line }) => line);
-  const unseen = unseenRoutes(routes, [...explained, ...routesNamedIn(found.given)]);
-  const tested = [
-    ...[...drafted.operations, ...keyless.filter(isOn)].map(({ line }) => line),
-    ...commands,
-    ...webhooks.routes,
-  ];
-  const comments = [...keyless.filter((one) => !isOn(one)), ...judged.leftOut].map(({ line }) => line);
-  const findings = [...judged.findings.map(({ text }) => text), ...webhooks.findings].map(withoutEnvironment);
-  const accepted = {
-    ...judged,
-    deliveries: webhooks.lines,
-    untested: untestedRoutes(found.given, [...comments, ...unseen], tested),
-    tables: await dialog.writes({ ...judged.tables, open: [...(judged.tables.open ?? []), ...webhooks.questions] }),
-    notes: [...judged.notes, ...keyed.notes, ...untestedNotes(unseen)].map(withoutEnvironment),
-    findings: findings.map((text) => ({ text })),
-  };
-  await output.save(withGroups(targetText(keyed.given, accepted, ownText), webhooks.groups));
-  const refusal = refusalIn(ran);
-  return {
-    ...(refusal !== undefined && { refusal: refusal.headline, advice: adviceFor(refusal) }),
-    file: output.path,
-    requests: found.requests + (ran?.requests ?? 0) + webhooks.requests,
-    operations: tested,
-    findings,
-    notes: [...findings.map((one) => `FOUND ${one}`), ...accepted.notes, ...effectsNotes(found, accepted)],
-    questions: accepted.tables.open ?? [],
-    additions: additionsTo(found.given, accepted),
-  };
+interface Proposal extends Operations {
+  readonly notes: readonly string[];
 }
 
-/**
- * Tries the operations, and asks the user for credentials each time that authentication fails. After any other failure,
- * writes a draft and throws.
- */
-async function withCredentials(trial: Trial, source: InitSource, session: Session): Promise<Findings> {
+const NO_EFFECTS =
+  "a run that watches no effect cannot pass, and exits with 3. Name the service's database in tables.on, or set tables.undecided: warn to judge the responses alone";
+
+export async function initOperations(
+  first: Given,
+  words: Arguments,
+  source: Source,
+  known: readonly string[],
+  session: Session,
+): Promise<Summary> {
+  const { output, options } = session;
   try {
-    return await tryWithSeed(trial);
-  } catch (error) {
-    if (!(error instanceof Failure)) throw error;
-    const { given } = trial;
-    const cause = withGuess(error).headline;
-    const isRefused = isUnauthorized(error) && given.callers === undefined;
-    const mayAsk = isRefused && !/\bheaders|\blogin/.test(JSON.stringify(given.own?.["callers"] ?? {}));
-    const caller = mayAsk ? await session.dialog.caller(withoutEnvironment(cause), source.askedCaller) : null;
-    if (caller !== null)
-      return withCredentials({ ...trial, given: { ...given, caller }, isInstalled: true }, source, session);
-    const last = error instanceof SeededFailure ? error.trial : trial;
-    if (!mayAsk || source.found === undefined)
-      throw await session.output.failure(error, last.given, { ...source, candidates: last.candidates });
-    // The draft gets no operations. The next `init` finds them all again, and can then try them with credentials.
-    const asked = source.askedCaller ?? { headers: { authorization: "Bearer ${env:IDEMPROOF_AUTH_TOKEN}" } };
-    const variables = [...new Set(JSON.stringify(asked).match(/(?<=\$\{env:)\w+/g))];
-    const refused = source.candidates.map(({ line }) => ({ line, why: "the service did not let the user in" }));
-    const fix = `set ${variables.join(" and ")}, or write the credentials of a test user into \`callers\``;
-    throw await session.output.failure(
-      error,
-      { ...given, caller: asked },
-      { ...source, candidates: [], notes: [fix, ...source.notes], leftOut: [...refused, ...(source.leftOut ?? [])] },
+    const proposal = await proposed(first, words, source, session);
+    const given = { ...first, caller: proposal.caller, isInstalled: first.isInstalled || words.traffic !== null };
+    const all = [...ownRequests(first), ...proposal.described];
+    const commands = Object.keys(mapIn(first.own, ["operations"])).filter(
+      (name) => !all.some((one) => one.name === name),
     );
+    if (all.length + commands.length === 0) {
+      const reasons = [...proposal.leftOut.map(leftOutNote), ...proposal.notes].map((line) => `\n  ${line}`).join("");
+      throw new Failure(
+        "usage",
+        `found no request with an idempotency key, expected one: add --key-header or --request${reasons}`,
+      );
+    }
+    const contract = all.some(({ section }) => section === "operations")
+      ? { contract: contractOf(given, proposal.key) }
+      : {};
+    const { proof, refusals } = await checked(given, all, contract, session);
+    const refused = [...refusals].map(([{ line }, { message }]) => ({ line, why: withoutEnvironment(message) }));
+    const leftOut = [...refused, ...proposal.leftOut];
+    const on = "start" in given.place && !options.database?.startsWith("sqlite") ? proof.on : options.database;
+    const isBlind =
+      !("start" in given.place) && [on, first.own?.["tables"], first.own?.["effects"]].every((one) => !one);
+    const notes = [
+      ...known,
+      ...proposal.notes,
+      ...proof.notes,
+      ...leftOut.map(leftOutNote),
+      ...(isBlind ? [NO_EFFECTS] : []),
+    ];
+    const described = proposal.described.filter((one) => !refusals.has(one));
+    const untested = leftOut.map(({ line }) => line);
+    const isDropped = valueIn(proof.given.place, ["start", "env", "DATABASE_URL"]) === undefined;
+    const ownText = isDropped ? withoutAssumedPostgres(output.ownText) : output.ownText;
+    await output.save(
+      operationsText(proof.given, { ...sectionsOf(described), ...contract }, notes, { on, untested }, ownText),
+    );
+    const operations = [...all.filter((one) => !refusals.has(one)).map(({ line }) => line), ...commands];
+    return { ...NOTHING_SEEN, file: output.path, requests: proof.requests, operations, notes };
+  } catch (error) {
+    throw error instanceof Failure && !(error instanceof NotAllowed)
+      ? await output.failure(error, first, known)
+      : error;
   }
 }
 
-function effectsNotes({ given, seesEffects }: Findings, { effects }: Proposal): readonly string[] {
-  if (given.own?.["effects"] !== undefined) return [];
-  if (!seesEffects && hasRedis(given) && effects?.isOff !== false) return [ONLY_REDIS];
-  if (effects === undefined) return ["effects: a run watches the tables, and needs no query"];
-  if (!effects.isOff) return [`effects: ${effects.seen}`];
-  const isUndecided = !seesEffects && valueIn(given.own, ["tables", "undecided"]) !== "warn";
-  return [`no effects: ${effects.seen}`, ...(isUndecided ? [RESPONSES_ONLY] : [])];
+/** The user has not allowed the requests. Nothing is wrong with the file, so no draft is written. */
+class NotAllowed extends Failure {}
+
+async function proposed(given: Given, { traffic }: Arguments, source: Source, session: Session): Promise<Proposal> {
+  const { choices, payloads } = source;
+  if (payloads.length > 0) {
+    const described = payloads.map((payload) => deliveryOf(payload, given));
+    return { described, caller: { headers: choices.headers }, key: null, leftOut: [], notes: [] };
+  }
+  const plan = traffic === null ? await planOf(given, source, session) : EMPTY_PLAN;
+  const made = traffic === null ? { ...unsentSteps(plan), notes: [] } : await recorded(given, traffic, source, session);
+  const operations = operationsFrom(made.steps, choices.key);
+  const own = ownRequests(given).map(({ line }) => line);
+  const headers = { ...mapIn(operations.caller, ["headers"]), ...(operations.key === null && choices.headers) };
+  return {
+    ...operations,
+    described: operations.described.filter(({ line }) => !own.includes(line)),
+    caller: { ...operations.caller, headers, ...(plan.login && { login: plan.login }) },
+    leftOut: [...operations.leftOut, ...made.leftOut, ...plan.leftOut],
+    notes: [...plan.notes, ...made.notes],
+  };
 }
 
-/** The routes that the file names for webhooks, groups, and Stripe events. */
-function routesNamedIn({ place, own }: Findings["given"]): readonly string[] {
-  return JSON.stringify([place, own]).match(/POST \/[^"\s?]*/g) ?? [];
+/** Without a source, the operations of the user's file are enough. Otherwise the service may have a document. */
+async function planOf(given: Given, source: Source, session: Session): Promise<Plan> {
+  if (source.plan !== null || (given.own?.["operations"] ?? given.own?.["deliveries"]) !== undefined)
+    return source.plan ?? EMPTY_PLAN;
+  const { alone, environment } = singleStart({ ...given, own: { ...given.own, callers: undefined } }, session);
+  const target = bareTarget(alone);
+  checkHosts(target.file, session.options.allowHost ?? []);
+  return firstLook(target, environment, ({ urls }, signal) =>
+    planAt(urls[0] as URL, source, given, session.files, signal),
+  );
 }
 
-function hasRedis({ place }: Findings["given"]): boolean {
-  return JSON.stringify(place).includes("${redis");
+async function recorded(
+  given: Given,
+  traffic: NonNullable<Arguments["traffic"]>,
+  { choices }: Source,
+  session: Session,
+) {
+  const { recordedSteps } = await import("../journeys/recorded-journey.ts");
+  const { record, recordCommand } = session.options;
+  const tests = record && recordCommand === undefined ? {} : journeysOf(given, session.options);
+  const made = await recordedSteps(given, traffic, session, tests);
+  const steps = made.steps.map((step): Step => {
+    const { method, path, body, form } = step.request;
+    const sample = { method, path, headers: {}, body: JSON.stringify(form ?? body ?? "") };
+    const isNamed = choices.requests.some((one) => one.method === method && endsWithRoute(path, one.path));
+    const request = { ...step.request, headers: { ...step.request.headers, ...choices.headers } };
+    return { ...step, request, line: lineOf(sample), isNamed, isAccount: isAboutAccount(sample) };
+  });
+  return { ...made, steps };
 }
 
-function untried({ given, candidates }: Trial): Findings {
-  const [{ samples, key, own }] = candidates;
-  // Builds the target only to validate the options. Omits the caller, because its credentials need not be set before a
-  // run.
-  draftTarget({ ...given, caller: {} }, samples[0], { placement: key }, own);
-  return { given, proposal: untriedProposal(candidates), requests: 0, seesEffects: false };
+/** The requests and webhooks of the user's file. `init` checks them, and does not change them. */
+function ownRequests({ own }: Given): readonly Described[] {
+  return (["operations", "deliveries"] as const).flatMap((section) =>
+    Object.keys(mapIn(own, [section])).flatMap((name) => {
+      const written = mapIn(own, [section, name]);
+      const { method = "POST", path } = mapIn(written, ["request"]);
+      const line = path === undefined ? written["webhook"] : `${method} ${path}`;
+      return line === undefined ? [] : { name, line: String(line), isNamed: true, section, written };
+    }),
+  );
+}
+
+/** Starts the service if necessary, and sends each request once. Throws if a named one fails, or if all do. */
+async function checked(given: Given, all: readonly Described[], contract: Written, session: Session) {
+  const { options, dialog, files } = session;
+  let refusals: ReadonlyMap<Described, Failure> = new Map();
+  if (!session.isTried) return { proof: { given, requests: 0, notes: [] } as Proof, refusals };
+  const { alone, environment } = singleStart(given, session);
+  const target = bareTarget(alone);
+  checkHosts(target.file, options.allowHost ?? []);
+  if (target.file.urls !== undefined) {
+    const where = target.file.urls.map((url) => new URL(url).origin).join(", ");
+    const announcement = `init sends ${counted(all.length, "request")} to ${where}, each after its login and setup, and they really take effect`;
+    const isAllowed = await dialog.allows(withoutEnvironment(announcement)).catch(({ message }: Error) => message);
+    if (isAllowed !== true) throw new NotAllowed("usage", isAllowed || "nothing was sent");
+  }
+  const shared = { callers: callersOf(given), ...contract };
+  const look = lookAt(given, session);
+  const proof = await firstLook(target, environment, (running, signal) =>
+    look(running, signal, async () => {
+      refusals = await refusalsOf(all, alone, shared, trafficTo(running.urls, signal, rateLimitOf(files)));
+      const [one, cause] = [...refusals].find(([{ isNamed }]) => isNamed || refusals.size === all.length) ?? [];
+      if (one && cause) throw new Failure(cause.code, `${one.line}: ${cause.message}`, { cause });
+      return all;
+    }),
+  );
+  return { proof: withOneReplica(proof), refusals };
+}
+
+/** Two processes without a shared store would each run a duplicate, although the service is never run that way. */
+function withOneReplica(proof: Proof): Proof {
+  const { place } = proof.given;
+  const hasStore =
+    proof.on !== undefined || /\$\{(postgres|mysql|redis|scratch)|mongo|compose|"allow"/.test(JSON.stringify(place));
+  if (hasStore || !("start" in place) || valueIn(place, ["start", "replicas"]) !== undefined) return proof;
+  const notes = [...proof.notes, "the service runs with one replica, because a second would share no store with it"];
+  return { ...proof, given: withStart(proof.given, { replicas: 1 }), notes };
+}
+
+function sectionsOf(all: readonly Described[]): Written {
+  const sections: Record<string, Record<string, Written>> = {};
+  for (const { section, name, written } of all) {
+    const taken = sections[section] ?? {};
+    sections[section] = { ...taken, [freeName(name, (one) => one in taken)]: written };
+  }
+  return sections;
 }

@@ -2,7 +2,7 @@ import { expect, test } from "vitest";
 import { temporaryFiles } from "../../dev/testing/temporary-files.ts";
 import { ProjectFiles } from "../../service/source/project-files.ts";
 import { routesIn } from "../../service/source/routes.ts";
-import { documentedResponse } from "../guessing/documented-responses.ts";
+import { documentedResponse } from "../recovery/documented-responses.ts";
 import { nodeStack } from "./stacks/node-stack.ts";
 import { sqlKindOf } from "./stacks/stack.ts";
 

@@ -3,11 +3,9 @@ import { expect, test, vi } from "vitest";
 import { valueAt } from "../../core/json.ts";
 import { temporaryFiles } from "../../dev/testing/temporary-files.ts";
 import type { Written } from "../../http/samples/sample.ts";
+import { TEST_SECRET } from "../../http/samples/test-values.ts";
 import { routesIn } from "../../service/source/routes.ts";
 import { assignmentsIn } from "../../target-file/text/env-text.ts";
-import { documentedRequests } from "../guessing/documented-requests.ts";
-import { keyHeadersOf } from "../guessing/own-key.ts";
-import { documentOf } from "../guessing/route-document.ts";
 import { guardOf, missingExtension, projectAt, projectsIn, startOf } from "./project.ts";
 
 type Files = Readonly<Record<string, string>>;
@@ -208,9 +206,7 @@ test("a limit of requests is raised, and the service's own API key gets a known 
   const files = { "package.json": manifest(["express"]), "server.js": code };
   const { env } = await proposed(files);
   expect(env["RATE_LIMIT_MAX"]).toBe("1000000");
-  expect(keyHeadersOf(env, projectAt(await temporaryFiles(files)).files)).toEqual({
-    "x-merchant-key": env["MERCHANT_API_KEY"],
-  });
+  expect(env["MERCHANT_API_KEY"]).toBe(TEST_SECRET);
 });
 
 test("a project with Kafka gets a broker and waits for its consumer, or does not start", async () => {
@@ -350,34 +346,6 @@ test.each<[string, Files, object]>([
   expect(await proposed(files)).toMatchObject(expected);
 });
 
-test("the requests of a README are found, and those for other hosts are not", async () => {
-  const text = `curl -X POST https://api.example.com/v1/charges -d '{"a": 1}'
-
-curl -X POST localhost:3000/orders \\
-  -H "X-Api-Key: dev" -H "Idempotency-Key: $(uuidgen)" \\
-  -d '{"items": [{"sku": "tea"}]}'
-
-**POST /refunds**
-
-\`\`\`json
-{ "amount": 5 }
-\`\`\`
-
-X-Shop: main   (any name)
-
-Optional headers:
-\`\`\`
-X-Simulate-Chaos: true
-\`\`\`
-
-### POST /ping
-Response: { "ok": true }`;
-  expect(documentedRequests(projectAt(await temporaryFiles({ "README.md": text })).files)).toEqual([
-    { path: "/orders", headers: { "x-api-key": "dev" }, body: { items: [{ sku: "tea" }] } },
-    { path: "/refunds", headers: { "x-shop": "main" }, body: { amount: 5 } },
-  ]);
-});
-
 test("an extension that the embedded PostgreSQL lacks is named", async () => {
   const of = async (sql: string) => missingExtension(projectAt(await temporaryFiles({ "migrations/1.sql": sql })));
   expect([await of('CREATE EXTENSION IF NOT EXISTS "vector";'), await of("create extension citext")]).toEqual([
@@ -491,12 +459,9 @@ test.each<[string, Files]>([
       "Api.java": 'public record In(@Min(value = 1, message = "too low, sorry") long amount, @NotBlank String note) {}',
     },
   ],
-])("the route and the body are found in the code of %s", async (_, sources) => {
+])("the route is found in the code of %s", async (_, sources) => {
   const { files } = projectAt(await temporaryFiles(sources));
-  const content = { "application/json": { example: { amount: 1999, note: "text" } } };
-  expect(documentOf(files, routesIn(files))["paths"]).toEqual({
-    "/api/orders": { post: { requestBody: { content } } },
-  });
+  expect(routesIn(files).map(({ path }) => path)).toEqual(["/api/orders"]);
 });
 
 test.each<[Files, Files]>([

@@ -21,7 +21,6 @@ const CRON_LINE =
 /** Matches the name of a package script that runs on a schedule. */
 const SCHEDULED_NAME = /(^|[:_-])(cron|hourly|daily|nightly|weekly|monthly)($|[:_-])/;
 const PROGRAM = /(?:^|[\s/])(python[\d.]*|node|tsx|ts-node)((?: +-[\w=.-]+)*) +([\w./-]+)((?: +(?!\d>)[\w=.-]+)*)/;
-const ROUTE = /\bcurl\b.*?(?:https?:\/\/[\w.:-]+|localhost(?::\d+)?|\$\{?\w+\}?)(\/[\w/-]+)/;
 /** Matches a program that schedules its own work, and never exits. */
 const OWN_CLOCK = /node-cron|node-schedule|CronJob|croner|setInterval\(|apscheduler|import schedule|while True/;
 
@@ -42,19 +41,6 @@ export function scheduledJobsIn(files: ProjectFiles): readonly ScheduledJob[] {
     return job === null ? [] : { place, ...job };
   });
   return distinct(jobs, ({ command }) => command);
-}
-
-/**
- * Finds the project's routes that a crontab calls with curl and without a body. `line` is the crontab's command, which
- * may contain headers.
- */
-export function scheduledRoutesIn(files: ProjectFiles) {
-  return cronLinesIn(files).flatMap(({ place, line }) => {
-    const [, path] = ROUTE.exec(line) ?? [];
-    const isOwn = path !== undefined && files.find(new RegExp(`["'\`]${path}["'\`]`)) !== undefined;
-    const method = /(?:-\w*X|--request) *([A-Z]+)/.exec(line)?.[1] ?? "GET";
-    return isOwn && method === "POST" && !/ (-d|--data|--json)/.test(line) ? { place, line, method, path } : [];
-  });
 }
 
 function cronLinesIn(files: ProjectFiles): readonly { readonly place: string; readonly line: string }[] {

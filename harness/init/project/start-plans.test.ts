@@ -2,8 +2,6 @@ import { join } from "node:path";
 import { expect, test, vi } from "vitest";
 import { temporaryFiles } from "../../dev/testing/temporary-files.ts";
 import { TEST_SECRET } from "../../http/samples/test-values.ts";
-import { ProjectFiles } from "../../service/source/project-files.ts";
-import { bodyIn } from "../guessing/body-fields.ts";
 import { askedVariables } from "../recovery/asked-for.ts";
 import { projectAt, projectsIn, startOf } from "./project.ts";
 
@@ -121,13 +119,6 @@ test("a server that a package holds is built and started by its scripts, and a f
     command: "exec node_modules/.bin/shop start",
   });
   expect(await proposed({ "package.json": manifest(["react-scripts"], { start: "react-scripts start" }) })).toBeNull();
-});
-
-test("the options of a decorator are no fields of the body", async () => {
-  const text = "export class Pay {\n  @IsString({\n    message: 'a text',\n  })\n  note: string;\n}\n";
-  const files = new ProjectFiles(await temporaryFiles({ "pay.ts": text }));
-  const body = bodyIn(files, { source: { path: "pay.ts", text }, code: "pay(@Body() body: Pay) {}" });
-  expect(body).toEqual({ note: expect.any(String) });
 });
 
 test.each([

@@ -1,106 +1,8 @@
-/** The types that describe a target file as `init` proposes it. */
+/** A target file as `init` proposes it. */
 
-import type { Failure } from "../../core/fail.ts";
 import { isCredentialHeader, type KeyPlace } from "../../http/samples/key-place.ts";
-import type { Sample, Written } from "../../http/samples/sample.ts";
-import type { WatchedTables } from "../../model/run/footprint.ts";
-import type { Observation } from "../../operations/detect/promises/observation.ts";
+import type { Written } from "../../http/samples/sample.ts";
 import { mapIn } from "../../target-file/file-value.ts";
-
-/** A setting in the target file. `seen` is written beside it as a comment. */
-export interface Line<Value = unknown> {
-  readonly value: Value;
-  readonly seen: string;
-  /** The line is commented out, for the user to complete. */
-  readonly isOff?: boolean;
-  /** The line is not written to the file. */
-  readonly isOmitted?: boolean;
-}
-
-export interface ProposedOperation {
-  readonly name: string;
-  /** The method and path, such as `POST /orders`. */
-  readonly line: string;
-  readonly sample: Sample;
-  /** The operation's settings other than `request`. */
-  readonly lines: Readonly<Record<string, Line>> & { readonly outcome: Line<Written> };
-}
-
-/** An operation that takes no idempotency key. */
-export interface KeylessOperation {
-  readonly name: string;
-  /** The method and path, such as `POST /invoices/{id}/pay`. */
-  readonly line: string;
-  readonly sample: Sample;
-  /** A command that runs instead of the request in `sample`. */
-  readonly command?: string;
-  /** The operation's settings other than `request`, including `once` or `scheduled`. */
-  readonly lines: Readonly<Record<string, Line>>;
-  /** A message that tells the user what to check about this operation. */
-  readonly note?: string | undefined;
-  /** If set, the operation is commented out, with this reason. */
-  readonly whyOff?: string | undefined;
-  /** If the user answers yes to this question, the operation is enabled in the file. */
-  readonly question?: string | undefined;
-}
-
-export function isOn({ whyOff }: KeylessOperation): boolean {
-  return whyOff === undefined;
-}
-
-/** An operation that `init` found, but writes to the target file only as a comment. */
-export interface LeftOut {
-  /** The method and path, such as `POST /orders`. */
-  readonly line: string;
-  readonly why: string;
-  readonly cause?: Failure | undefined;
-  /** The operation's content for the file. Undefined if no request was built for it. */
-  readonly draft?: { readonly name: string; readonly sample: Sample } | { readonly delivery: readonly string[] };
-}
-
-/** A question for the user: whether a write to a table counts as an effect. */
-export type Question = WatchedTables["warnings"][number];
-
-export interface ProposedTables {
-  /** The database to watch. Set only if a run cannot find it automatically. */
-  readonly on?: string;
-  /** Describes the observed writes of an operation, with one line per table or column. */
-  readonly seen?: readonly string[];
-  /** `count` and `ignore` list the tables and columns that the user chose to count as effects or to ignore. */
-  readonly count?: readonly string[];
-  readonly ignore?: readonly string[];
-  readonly open?: readonly Question[];
-}
-
-interface Finding {
-  readonly text: string;
-  /** The route of the finding's operation. */
-  readonly line?: string;
-  /** Concurrent duplicates got different successful responses. */
-  readonly isRace?: boolean;
-}
-
-export interface Proposal {
-  readonly key: Line<KeyPlace>;
-  /** The operations that take a key. */
-  readonly operations: readonly ProposedOperation[];
-  readonly keyless: readonly KeylessOperation[];
-  readonly leftOut: readonly LeftOut[];
-  /** The routes listed under `untested`, such as `POST /refunds`. */
-  readonly untested?: readonly string[];
-  /** The YAML lines of the `deliveries` section. */
-  readonly deliveries?: readonly string[];
-  readonly contract: readonly Observation[];
-  /** The query that lists the effects. Undefined if a run watches the tables instead. */
-  readonly effects?: Line | undefined;
-  readonly records: Line;
-  readonly totals?: Line;
-  readonly tables: ProposedTables;
-  /** The defects that `init` observed in the service. */
-  readonly findings: readonly Finding[];
-  /** Messages for the user, for example about an operation that was left out. */
-  readonly notes: readonly string[];
-}
 
 /** The parts of a target file that the user gave. */
 export interface Given {
@@ -121,8 +23,6 @@ export interface Given {
   readonly caller: Written;
   /** Headers that the service asked for in a refusal. Every caller sends them. */
   readonly headers?: Written;
-  /** Header and field names from the service's code that may carry an idempotency key. */
-  readonly keyNames?: readonly string[];
   /** True if `start.install` has already run, so it is skipped. */
   readonly isInstalled?: boolean;
   /** The `start.env` of each earlier try, whose migration may serve again. */
@@ -140,8 +40,6 @@ export interface Given {
    * How `init` handled each outgoing call for which a mock had no response. The keys look like `GET /rates at carrier`.
    */
   readonly calls?: Readonly<Record<string, "documented" | "guessed" | "unanswered">>;
-  /** The users that `init` signed up. If set, they are used instead of `caller`. */
-  readonly callers?: Written;
   /** The journeys, in the format of the target file. */
   readonly journeys?: Written;
   /** The user's partial target file. */
@@ -150,12 +48,8 @@ export interface Given {
   readonly directory?: string;
 }
 
-/**
- * Builds the `callers` section. Callers from the user's file keep their credentials, and every caller gets the `setup`
- * steps.
- */
-export function callersOf({ caller, own: file, callers, headers }: Given, setup: Written = {}): Written {
-  const own = callers === undefined ? file : { callers };
+/** Builds the `callers` section. Callers from the user's file keep their credentials. */
+export function callersOf({ caller, own, headers }: Given): Written {
   const listed = Object.keys(mapIn(own, ["callers"]));
   const entries = (listed.length === 0 ? ["caller"] : listed).map((name) => {
     const mine = mapIn(own, ["callers", name]);
@@ -164,12 +58,21 @@ export function callersOf({ caller, own: file, callers, headers }: Given, setup:
     const added = Object.entries(mapIn(caller, ["headers"])).filter(
       ([header]) => !taken.includes(header) && !(isKnown && isCredentialHeader(header)),
     );
-    const maps = Object.entries({
-      headers: { ...headers, ...Object.fromEntries(added), ...mapIn(mine, ["headers"]) },
-      setup: { ...mapIn(mine, ["setup"]), ...setup, ...mapIn(mine, ["setup"]) },
-    }).filter(([, map]) => Object.keys(map).length > 0);
+    const all = { ...headers, ...Object.fromEntries(added), ...mapIn(mine, ["headers"]) };
     const { headers: _, ...login } = isKnown ? {} : caller;
-    return [name, { ...login, ...mine, ...Object.fromEntries(maps) }];
+    return [name, { ...login, ...mine, ...(Object.keys(all).length > 0 && { headers: all }) }];
   });
   return Object.fromEntries(entries);
+}
+
+/** Builds the `contract` section for operations with their key at `placement`. The user's own settings stay. */
+export function contractOf({ own }: Given, placement: KeyPlace | null): Written {
+  const mine = mapIn(own, ["contract"]);
+  const key = { ...(placement && { placement }), ...mapIn(mine, ["key"]) };
+  return { extends: "neutral", ...mine, ...(placement && { key }) };
+}
+
+export function withStart(given: Given, more: Written): Given {
+  if (!("start" in given.place)) return given;
+  return { ...given, place: { ...given.place, start: { ...mapIn(given.place, ["start"]), ...more } } };
 }

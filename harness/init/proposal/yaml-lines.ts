@@ -3,13 +3,12 @@ import { stringify } from "yaml";
 import { isMap } from "../../core/json.ts";
 import type { Written } from "../../http/samples/sample.ts";
 import { oneLine } from "../../http/shown-response.ts";
-import type { Line } from "./proposal.ts";
 
 /** A map whose one-line form is longer than this is written with one line per key. */
 const VALUE_CHARACTERS_MAX = 100;
 
-export function commented(name: string, { value, seen, isOff }: Line): readonly string[] {
-  if (isOff) return [`# ${name}: ${inline(value)} ${comment(seen)}`];
+/** `seen` is written beside the value as a comment. */
+export function commented(name: string, value: unknown, seen: string): readonly string[] {
   const [first, ...rest] = entries({ [name]: value });
   return [`${first} ${comment(seen)}`, ...rest];
 }
@@ -27,7 +26,7 @@ export function below(name: string, lines: readonly string[]): readonly string[]
   return [`${inline(name)}:`, ...indented(lines)];
 }
 
-export function indented(lines: readonly string[]): readonly string[] {
+function indented(lines: readonly string[]): readonly string[] {
   return lines.map((line) => `  ${line}`);
 }
 

@@ -5,9 +5,8 @@
 
 import { isCredentialHeader, isKeyHeader } from "../../http/samples/key-place.ts";
 import type { Written } from "../../http/samples/sample.ts";
-import { TEST_SECRET } from "../../http/samples/test-values.ts";
+import { TEST_SECRET, TEST_USER_ID } from "../../http/samples/test-values.ts";
 import { blamedVariables, COMPLAINT, variableNamesIn } from "../../service/start/blamed-variables.ts";
-import { valuesFor } from "../guessing/field-values.ts";
 import type { Project } from "../project/project.ts";
 import { offeredChoice } from "../project/settings/choices.ts";
 import { namesSecret, testSecretOf, upperName } from "../project/settings/env-values.ts";
@@ -109,6 +108,5 @@ export function askedHeaders(refusal: string): readonly (readonly [name: string,
     ?.toLowerCase();
   if (name === undefined) return [];
   if (isCredentialHeader(name)) return [[name, name === "authorization" ? `Bearer ${TEST_SECRET}` : TEST_SECRET]];
-  const values = ["string", "uuid"].map((about) => String(valuesFor(name, about)[0]));
-  return values.map((value) => [name, value]);
+  return ["1", TEST_USER_ID].map((value) => [name, value]);
 }

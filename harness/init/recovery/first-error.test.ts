@@ -26,7 +26,7 @@ async function recovered(first: Failure, later: Failure | ((given: Given) => Fai
   const project = projectAt(directory);
   const start = startOf(project, project.stack ?? expect.unreachable(), []);
   const service = { ...start, project, title: "Shop", workers: [], notes: [] };
-  const { place = {} } = placeOf({}, null, service, null, "target.yaml") ?? {};
+  const { place = {} } = placeOf({}, null, service, "target.yaml") ?? {};
   const tries: Given[] = [];
   const failureOf = typeof later === "function" ? later : () => later;
   const attempt = (given: Given) => Promise.reject(tries.push(given) === 1 ? first : failureOf(given));

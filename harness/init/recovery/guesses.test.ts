@@ -31,7 +31,7 @@ async function changes(failure: Failure, files = {}, options: InitOptions = {}) 
   const project = projectAt(directory);
   if (project.stack === null) throw new Error("found no project");
   const service = { ...startOf(project, project.stack, []), project, title: "Express", workers: [], notes: [] };
-  const { place = {} } = placeOf(options, null, service, null, "target.yaml") ?? {};
+  const { place = {} } = placeOf(options, null, service, "target.yaml") ?? {};
   const given = { name: "shop", place, caller: {}, directory };
   return retractions(failure, given, service);
 }

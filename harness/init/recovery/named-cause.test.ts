@@ -45,7 +45,7 @@ async function starts(failure: Failure, code: string, sample = "", env: string[]
     caller: {},
     directory,
     place: {},
-    ...placeOf(options, null, service, null, "target.yaml"),
+    ...placeOf(options, null, service, "target.yaml"),
   };
   const tried: object[] = [];
   const attempt = async ({ place }: { place: object }) => {

@@ -12,7 +12,7 @@ async function init(files: Readonly<Record<string, string>>, ...args: readonly s
   const directory = await temporaryFiles({ "target.yaml": PARTIAL, ...files });
   const ran = await idemproof(["init", "target.yaml", "--yes", "--skip-database-check", ...args], { directory });
   const text = await readFile(join(directory, "target.yaml"), "utf8");
-  return { ...ran, text, file: parse(text) };
+  return { ...ran, directory, text, file: parse(text) };
 }
 
 test("a variable from the log, the one that moves the port, and a header from a refusal get into the file", async () => {
@@ -25,7 +25,7 @@ test("a variable from the log, the one that moves the port, and a header from a 
       const key = headers["idempotency-key"] ?? Math.random();
       response.writeHead(201).end(JSON.stringify({ id: made.get(key) ?? made.set(key, made.size).get(key) }));
     }).listen(settings.SHOP_DOOR ?? ${await freePort()}, "127.0.0.1");`;
-  const { code, stderr, file, text } = await init({ "server.js": server }, "--request", "POST /orders");
+  const { code, stderr, file, text } = await init({ "server.js": server }, "--operations", "--request", "POST /orders");
   expect(code, stderr).toBe(0);
   expect(file.start).toMatchObject({
     env: { SHOP_SECRET: expect.any(String), SHOP_DOOR: "${port}" },
@@ -35,17 +35,12 @@ test("a variable from the log, the one that moves the port, and a header from a 
   expect(text).not.toContain("FIX");
 }, 240_000);
 
-test("a webhook route gets a signed delivery, and an operation that is refused stays as a comment", async () => {
+test("a payload becomes a journey that finds its route, and signs it as the code demands", async () => {
   const server = `
     const db = new (require(${JSON.stringify(join(PROJECT, "node_modules", "libsql"))}))(process.env.DB_FILE, { timeout: 5000 });
     db.exec("create table if not exists seen (key text unique); create table if not exists sales (id integer primary key, amount int)");
     const once = db.transaction((key) => db.prepare("insert or ignore into seen values (?)").run(key).changes && db.exec("insert into sales values (null, 5)"));
     const routes = new Map(), app = { post: (path, handle) => routes.set(path, handle) };
-    app.post("/orders", (req) => {
-      const key = req.headers["idempotency-key"];
-      return key ? (once(key), [201, { id: key }]) : [400, {}];
-    });
-    app.post("/refunds", () => [403, { error: "refunds are switched off" }]);
     app.post("/webhooks/carrier", (req) => {
       const digest = require("node:crypto").createHmac("sha256", process.env.WEBHOOK_SECRET).update(req.text).digest("hex");
       if (req.headers["x-carrier-signature"] !== digest) return [401, {}];
@@ -60,10 +55,14 @@ test("a webhook route gets a signed delivery, and an operation that is refused s
     }).listen(process.env.PORT, "127.0.0.1");`;
   const env = "{ DB_FILE: '${scratch}/app.db', WEBHOOK_SECRET: test-secret }";
   const partial = `start: { command: exec node server.js, replicas: 1, env: ${env} }`;
-  const { code, stderr, file, text } = await init({ "server.js": server, "target.yaml": partial });
+  const files = { "server.js": server, "target.yaml": partial, "paid.json": '{"event_id":"evt_1","type":"paid"}' };
+  const { code, stderr, file, directory } = await init(files, "paid.json");
   expect(code, stderr).toBe(0);
-  expect(Object.keys(file.operations)).toEqual(["orders"]);
-  expect(file.deliveries?.carrier, text).toMatchObject({ id: "/event_id", sign: { header: "x-carrier-signature" } });
-  expect(text).toMatch(/# left out POST \/refunds: it got 403 refunds are switched off.*\n# +operations:\n# +refunds:/);
-  expect(file.untested).toEqual(["POST /refunds"]);
+  expect(file.journeys.paid.file).toBe("paid.journey.yaml");
+  expect(parse(await readFile(join(directory, "paid.journey.yaml"), "utf8")).steps).toMatchObject([
+    {
+      request: { path: "/webhooks/carrier" },
+      sign: { header: "x-carrier-signature", secret: "${env:WEBHOOK_SECRET}" },
+    },
+  ]);
 }, 240_000);

@@ -11,8 +11,6 @@ import { OtherPort } from "../../service/replicas/other-port.ts";
 import { blamedVariables } from "../../service/start/blamed-variables.ts";
 import { takenPortIn } from "../../service/start/likely-fix.ts";
 import { mapIn, valueIn } from "../../target-file/file-value.ts";
-import { ownTokens } from "../guessing/own-token.ts";
-import { callLeads, unansweredOf } from "../operations/unanswered.ts";
 import type { Output } from "../output.ts";
 import { STRIPE_BY_HOST } from "../project/dependencies.ts";
 import { hasStripeKey } from "../project/settings/variables.ts";
@@ -28,9 +26,11 @@ import { type Change, causesOf, changed, type Lead, outputOf, testOf, withVariab
 import { ASKED_FOR, madeUpText } from "./made-up-values.ts";
 import { errorsOf, mayCureSuite, namesAddition, namesVariable } from "./named-cause.ts";
 import { evidentLeads, lastLeads } from "./other-plans.ts";
+import { ownTokens } from "./own-token.ts";
 import { portMoves, provenMove } from "./port-moves.ts";
 import { rateLimitLeads } from "./rate-limit.ts";
 import { secretLeads } from "./secrets.ts";
+import { callLeads, unansweredOf } from "./unanswered.ts";
 import { choiceLeads, variableLeads, withheldLeads, withheldText } from "./variable-leads.ts";
 
 /** Limits the tries, because each needs a start of the service. */
@@ -110,7 +110,7 @@ async function withChanges<Result>(
       ...secretLeads(failure, given, service.project, recorded()),
       ...choiceLeads(failure, given),
       ...withheldLeads(failure, given, service),
-      ...[leadOf(failure, given, service, recorded()) ?? []].flat(),
+      ...[leadOf(failure, given, service) ?? []].flat(),
       ...variableLeads(failure, given, service),
       ...lastLeads(failure, given, service),
     ];
@@ -189,7 +189,7 @@ function isLate(error: unknown): boolean {
   return causesOf(error).some(({ service }) => service?.isLate);
 }
 
-function leadOf(failure: Failure, given: Given, service: Service, recorded: readonly Sample[]): Lead | null {
+function leadOf(failure: Failure, given: Given, service: Service): Lead | null {
   const { project } = service;
   const start = mapIn(given.place, ["start"]);
   const text = outputOf(failure);
@@ -224,7 +224,7 @@ function leadOf(failure: Failure, given: Given, service: Service, recorded: read
   // Add the header only if the user has not set it.
   if (header !== undefined && !JSON.stringify([given.caller, given.own]).toLowerCase().includes(`"${header}"`)) {
     const changes = [
-      ...(header === "authorization" ? withOwnTokens(given, service, recorded) : []),
+      ...(header === "authorization" ? withOwnTokens(given, service) : []),
       ...headers.map(([, value]) => ({ title: `the header ${header}`, given: withHeader(given, header, value) })),
     ];
     return {
@@ -266,12 +266,11 @@ function withHeader(given: Given, name: string, value: string): Given {
   return { ...given, headers: { ...given.headers, [name]: value } };
 }
 
-function withOwnTokens(given: Given, { project, variables }: Service, recorded: readonly Sample[]): readonly Change[] {
-  const before = mapIn(given.place, ["start", "env"]);
-  return ownTokens(project, before, variables, recorded).map(({ env, header, value, hasRecordedClaims }) => {
-    const title = `${hasRecordedClaims ? "the recorded claims in " : ""}a token that it signs with the test secret`;
+function withOwnTokens(given: Given, { project, variables }: Service): readonly Change[] {
+  const title = "a token that it signs with the test secret";
+  return ownTokens(project, mapIn(given.place, ["start", "env"]), variables).map(({ env, value }) => {
     const signing = withVariables(given, title, env, "signs the token of the user");
-    return { title, given: withHeader(signing.given, header, value) };
+    return { title, given: withHeader(signing.given, "authorization", value) };
   });
 }
 

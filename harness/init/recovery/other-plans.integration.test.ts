@@ -28,7 +28,7 @@ async function plans(failure: Failure, files: Readonly<Record<string, string>>, 
   const project = projectAt(directory);
   if (project.stack === null) throw new Error("found no project");
   const service = { ...startOf(project, project.stack, []), project, title: "Shop", workers: [], notes: [] };
-  const { place = {}, reasons = {} } = placeOf({}, null, service, null, "target.yaml") ?? {};
+  const { place = {}, reasons = {} } = placeOf({}, null, service, "target.yaml") ?? {};
   const given = { name: "shop", place, reasons, caller: {}, directory, own };
   const leads = [evidentLeads, lastLeads].flatMap((find) => find(failure, given, service));
   const tries = leads.flatMap(({ changes }) => changes.map((one) => mapIn(one.given.place, ["start"])));

@@ -4,9 +4,9 @@ import { Failure } from "../../core/fail.ts";
 import { temporaryFiles } from "../../dev/testing/temporary-files.ts";
 import { TEST_SECRET } from "../../http/samples/test-values.ts";
 import { mapIn } from "../../target-file/file-value.ts";
-import { ownTokens } from "../guessing/own-token.ts";
 import { projectAt } from "../project/project.ts";
 import { testSecretOf } from "../project/settings/env-values.ts";
+import { ownTokens } from "./own-token.ts";
 import { secretLeads } from "./secrets.ts";
 
 async function shop() {

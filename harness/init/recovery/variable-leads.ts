@@ -8,7 +8,6 @@ import { mainErrorIn } from "../../service/process/log-errors.ts";
 import { COMPLAINT } from "../../service/start/blamed-variables.ts";
 import { mapIn } from "../../target-file/file-value.ts";
 import { isMadeUp } from "../journeys/journey-variables.ts";
-import { unansweredOf } from "../operations/unanswered.ts";
 import { offeredChoice } from "../project/settings/choices.ts";
 import { ANY_TEXT } from "../project/settings/env-values.ts";
 import { partyOf } from "../project/settings/outside-keys.ts";
@@ -18,6 +17,7 @@ import type { Service } from "../start/service.ts";
 import { isSameError } from "./first-error.ts";
 import { type Change, changed, type Lead, testOf, withVariables } from "./lead.ts";
 import { errorsOf, namesVariable } from "./named-cause.ts";
+import { unansweredOf } from "./unanswered.ts";
 
 const NO_ADDRESS =
   /\b(invalid|missing|parse|empty|no) (base )?UR[LI]\b|\b(UR[LI]|endpoint) (is )?(missing|required|not (set|configured))|unsupported ?protocol|ERR_INVALID_URL|MissingSchema/i;

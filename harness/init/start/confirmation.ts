@@ -3,10 +3,10 @@
  * developer's own stores are safe.
  */
 import { Failure } from "../../core/fail.ts";
+import type { Sample } from "../../http/samples/sample.ts";
 import { keepSecret, passwordIn } from "../../model/target/secrets.ts";
 import { sandboxProblem } from "../../service/sandbox/availability.ts";
 import { valueIn } from "../../target-file/file-value.ts";
-import type { InitSource } from "../operations/choices.ts";
 import type { PartialFile } from "../partial.ts";
 import { namesSecret, upperName } from "../project/settings/env-values.ts";
 import type { Given } from "../proposal/proposal.ts";
@@ -23,28 +23,28 @@ const PATH_CHARACTERS_MAX = 20;
 const JSON_VALUE = /"((?:[^"\\]|\\.)*)"\s*[,\]}]/g;
 const HOST = /^(localhost|[a-z\d-]+(\.[a-z\d-]+)+)(:\d+)?$/;
 
-/** Throws a failure if the service must not start. `source` is used for the draft. */
+/** Throws a failure if the service must not start. `requests` are those that `init` will send. */
 export async function confirmStart(
   given: Given,
   service: Service,
-  source: InitSource,
+  requests: readonly Sample[],
   { options, output, dialog }: Invocation,
   partial: PartialFile | null,
 ): Promise<void> {
   const isProcess = valueIn(given.place, ["start", "compose"]) === undefined;
   const noSandbox = isProcess ? await sandboxProblem() : null;
-  keepSecret(secretsIn(service, JSON.stringify([given, source.candidates])));
+  keepSecret(secretsIn(service, JSON.stringify([given, requests])));
   process.stderr.write(planText(given, service, options, noSandbox));
   if (!(await dialog.allows("init will start the service like this, and send it test requests"))) {
     if (service.title === undefined) throw new Failure("usage", NOT_ALLOWED);
-    await output.leaveDraft(given, source, service.notes);
+    await output.leaveDraft(given, service.notes);
     throw new Failure("usage", `${NOT_ALLOWED}. To change a command first, edit the draft ${output.path}`);
   }
   if (!isProcess) return;
   const targetFiles = [output.path, partial?.path ?? output.path];
   await checkAddresses(given, { options, dialog, files: service.project.files, noSandbox, targetFiles }).catch(
     async (error: unknown) => {
-      throw error instanceof Failure ? await output.failure(error, given, source) : error;
+      throw error instanceof Failure ? await output.failure(error, given, service.notes) : error;
     },
   );
 }

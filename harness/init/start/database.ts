@@ -7,7 +7,7 @@ import { probeDirectory, type RunningTarget } from "../../service/running-target
 import { storeAt } from "../../service/stores/list.ts";
 import { withEnvironment } from "../../target-file/environment-values.ts";
 import { valueIn } from "../../target-file/file-value.ts";
-import { databaseOf, type InitOptions, SQLITE } from "../options.ts";
+import { type InitOptions, SQLITE } from "../options.ts";
 import type { Given } from "../proposal/proposal.ts";
 
 export interface Looked {
@@ -22,31 +22,25 @@ interface Context {
   /** When the service was started. */
   readonly sinceMs: number;
   readonly signal: AbortSignal;
-  /** Sends one writing request, so that the service opens its database. */
-  readonly send?: () => Promise<unknown>;
 }
 
 /** Returns null if there is no database, or if there are several, because one would show only part of the effects. */
 export async function lookedDatabase(options: InitOptions, context: Context): Promise<Looked | null> {
   const { given, running, signal } = context;
-  const isStarted = "start" in given.place;
   const inFile = ["tables", "effects", "totals"].map((name) => valueIn(given.own, [name, "on"]));
-  const named = [!isStarted || options.database?.startsWith(SQLITE) ? options.database : undefined, ...inFile].find(
+  const named = [options.database?.startsWith(SQLITE) ? options.database : undefined, ...inFile].find(
     (one) => typeof one === "string",
   );
   const [only, second] = Object.keys(running.databases).filter((name) => storeAt(running.databases[name] ?? "")?.sql);
   const on = named ?? (second === undefined ? only : undefined);
-  const open = async (name: string): Promise<Looked> => {
-    const isOwnDatabase = name in running.databases;
-    const isOwnServer = isOwnDatabase && databaseOf(options, true).kind !== "url";
-    const ownership = valueIn(given.own, ["tables", "watch"]) === false ? undefined : { isOwnDatabase, isOwnServer };
-    return { on: name, database: await WatchedDatabase.open(urlOf(name, options, context), signal, ownership) };
-  };
+  // Installs no change tracking, because a run may take over this database.
+  const open = async (name: string): Promise<Looked> => ({
+    on: name,
+    database: await WatchedDatabase.open(urlOf(name, context), signal),
+  });
   const looked = on === undefined ? null : await open(on);
-  if (named !== undefined || !isStarted || second !== undefined || (await hasTables(looked))) return looked;
-  // If there is no SQLite file yet, send a request and look again. Many services open the file only when a request
-  // needs it.
-  const file = (await sqliteFile(context)) ?? (await context.send?.().then(() => sqliteFile(context))) ?? null;
+  if (named !== undefined || second !== undefined || (await hasTables(looked))) return looked;
+  const file = await sqliteFile(context);
   if (file === null) return looked;
   await looked?.database[Symbol.asyncDispose]();
   return open(`${SQLITE}${file}`);
@@ -56,11 +50,9 @@ export async function hasTables(looked: Looked | null): Promise<boolean> {
   return looked !== null && (await looked.database.query(looked.database.dialect.columns)).length > 0;
 }
 
-function urlOf(on: string, options: InitOptions, { given, running }: Context): string {
+function urlOf(on: string, { given, running }: Context): string {
   if (on.startsWith(SQLITE))
     return `${SQLITE}${resolve(probeDirectory(given.directory ?? ".", running), filledIn(on.slice(SQLITE.length), running.names))}`;
-  const backend = on === options.database ? databaseOf(options, false) : null;
-  if (backend?.kind === "url") return backend.url;
   return running.databases[on] ?? String(withEnvironment(on, process.env).value);
 }
 

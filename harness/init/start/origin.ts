@@ -5,22 +5,18 @@
 import { checkHosts } from "../../api/target/hosts.ts";
 import { Failure } from "../../core/fail.ts";
 import { shellWord } from "../../core/shell-word.ts";
-import { curlUrl } from "../../http/curl/curl-request.ts";
-import { isCurl } from "../../http/curl/words.ts";
 import { accepts } from "../../service/network/port.ts";
 import { isLoopback } from "../../service/sandbox/policy.ts";
-import type { Arguments } from "../arguments.ts";
 import type { InitOptions } from "../options.ts";
 import { projectsIn } from "../project/project.ts";
 
 /**
- * Whether the address is local and nothing listens there. It then comes from a README, and names no running service.
+ * Whether there is no address, or a local one at which nothing listens. That comes from a README, and names no running
+ * service.
  */
-export async function isVacant({ words, isDocument, partial }: Arguments, options: InitOptions): Promise<boolean> {
-  const [first] = words;
-  if (first === undefined || isDocument || (options.url ?? partial?.value["urls"]) !== undefined) return false;
-  if (!isCurl(first) && !URL.canParse(first)) return false;
-  const { hostname, port, protocol } = isCurl(first) ? curlUrl(words) : new URL(first);
+export async function isVacant(origin: string | undefined): Promise<boolean> {
+  if (origin === undefined) return true;
+  const { hostname, port, protocol } = new URL(origin);
   const host = hostname.replaceAll(/[[\]]/g, "");
   if (!isLoopback(host)) return false;
   const number = Number(port || (protocol === "https:" ? 443 : 80));

@@ -53,13 +53,12 @@ export interface Place
 }
 
 /**
- * Returns null if nothing names a service. `origin` is the address of a curl command. `output` is the file to write.
+ * Returns null if nothing names a service. `output` is the file to write.
  */
 export function placeOf(
   options: InitOptions,
   partial: PartialFile | null,
   service: Service | null,
-  origin: string | null,
   output: string,
 ): Place | null {
   const { urls } = partial?.value ?? {};
@@ -79,7 +78,7 @@ export function placeOf(
       "usage",
       `found --${idle.replace(/[A-Z]/, (letter) => `-${letter.toLowerCase()}`)} without --start, expected --start too`,
     );
-  const given = options.url ?? urls ?? (origin === null ? null : [origin]);
+  const given = options.url ?? urls ?? (options.origin === undefined ? null : [options.origin]);
   return given === null ? null : { place: { urls: given } };
 }
 

@@ -87,68 +87,17 @@ test("init alone shows its plan, signs up, and writes a file that passes without
   const { code, stdout, stderr, text, file } = await init("--yes", "--ci");
   expect(code, stderr).toBe(0);
   expect(stdout + stderr + text).not.toContain("_mine");
-  expect(Object.keys(file).slice(0, 6), text).toEqual([
-    "name",
-    "start",
-    "dependencies",
-    "callers",
-    "operations",
-    "contract",
+  expect(Object.keys(file), text).toEqual(["name", "start", "dependencies", "journeys", "tables"]);
+  expect(parse(await read("requests.journey.yaml")).steps).toMatchObject([
+    { request: { path: "/register" } },
+    { request: { path: "/login" }, take: { token: { value: "/data/token" } } },
+    { request: { headers: { authorization: "Bearer ${token}", "idempotency-key": "${key}" }, body: { item: "tea" } } },
   ]);
-  expect(Object.keys(file.callers)).toEqual(["alice", "bob"]);
-  // With a marker or another text in `item`, the stock would not change.
-  expect(file.operations.orders.request.body.item).toBe("tea");
-  expect(Object.keys(file.operations.orders.outcome)).toEqual(["/quantity"]);
-  expect(file.contract.mismatch).toEqual([{ status: 400, pointer: "/code", value: "key_reused" }]);
-  expect(file.dependencies.stripe).toMatchObject({ host: "api.stripe.com", webhook: { route: "POST /hooks/stripe" } });
+  expect(file.dependencies.stripe).toMatchObject({ host: "api.stripe.com" });
   expect(await read(".gitignore")).toBe(".idemproof/\n/reports/\n");
   expect(await read(".github/workflows/idemproof.yml")).toContain("run target.yaml --quick");
-  const ran = await idemproof(["run", "target.yaml", "--quick", "--only", "retry-after-answer"], { directory });
+  const ran = await idemproof(["run", "target.yaml", "--quick", "--route", "POST /orders"], { directory });
   expect(ran.code, ran.stdout + ran.stderr).toBe(0);
-});
-
-/** Only this service's responses reveal its path prefix, a header, and a field. It has no health check. */
-const BANK = `
-const routes = new Map(), [balances, responses] = [new Map(), new Map()];
-const app = { post: (path, handle) => routes.set(["", "api", "v1"].join("/") + path, handle) };
-app.post("/accounts", (req) => [201, { data: { id: balances.set("acct_" + balances.size, 0) && "acct_" + (balances.size - 1) } }]);
-app.post("/deposits", (req) => {
-  const { account_id, amount } = req.body;
-  return balances.has(account_id) ? [201, { balance: balances.set(account_id, amount).get(account_id) }] : [404, {}];
-});
-app.post("/transfers", (req) => {
-  const { from_id, to_id, amount } = req.body, key = req.headers["idempotency-key"];
-  if (!key || !req.headers["x-tenant-id"]) return [400, { error: key ? "X-Tenant-Id is required" : "Idempotency-Key is required" }];
-  if (!["fast", "slow"].includes(Reflect.get(req.body, "rail"))) return [400, { error: "rail must be one of: fast, slow" }];
-  if (responses.has(key)) return responses.get(key);
-  if (!(balances.get(from_id) >= amount) || !balances.has(to_id)) return [402, { error: "insufficient funds" }];
-  balances.set(from_id, balances.get(from_id) - amount);
-  return responses.set(key, [201, { id: responses.size }]).get(key);
-});
-require("node:http").createServer(async (request, response) => {
-  request.body = await require("node:stream/consumers").json(request).catch(() => ({}));
-  const [status, body] = routes.get(request.url)?.(request) ?? [404, "none"];
-  response.writeHead(status).end(JSON.stringify(body));
-}).listen(process.env.PORT, "127.0.0.1");`;
-
-test("without a document, init learns the path and the request from the service, and funds the account", async () => {
-  const directory = await temporaryFiles({
-    "package.json": "{}",
-    "server.js": BANK,
-    "target.yaml": "start: { command: exec node server.js, replicas: 1, env: { DATA: '${scratch}/app.db' } }",
-  });
-  const { code, stderr } = await idemproof(["init", "target.yaml", "--yes", SKIP], { directory });
-  expect(code, stderr).toBe(0);
-  const { operations, start } = parse(await readFile(join(directory, "target.yaml"), "utf8"));
-  expect(operations.transfers.request).toMatchObject({
-    path: "/api/v1/transfers",
-    headers: { "x-tenant-id": "1" },
-    body: { from_id: "${from_account_id}", to_id: "${to_account_id}", rail: "fast" },
-  });
-  expect(operations.transfers.setup.from_account_id.value).toBe("/data/id");
-  expect(start).toMatchObject({ ready: "GET /", readyStatus: 404 });
-  const ran = await idemproof(["run", "target.yaml", "--quick", "--only", "retry-after-answer"], { directory });
-  expect(ran.stdout, ran.stderr).toMatch(/ 0 violated, /);
 });
 
 /** This service opens its SQLite file only at the first order. */
@@ -175,23 +124,23 @@ test("a SQLite file of the first request is watched, and the PostgreSQL that a d
   expect(code, stderr).toBe(0);
   const { start, tables } = parse(await readFile(path, "utf8"));
   expect([start.env, tables.on]).toEqual([{ PORT: "${port}" }, "sqlite://${scratch}/lazy.db"]);
-  expect(stdout).not.toMatch(/FOUND .*wrote|short run failed/);
+  expect(stdout).toContain("with 1 journey");
 });
 
-test("a saved event becomes a signed delivery, and a receiver that handles it twice is FOUND", async () => {
-  const { init, directory } = await shop();
+test("a saved event becomes a signed request of a journey, and a receiver that handles it twice is named", async () => {
+  const { init, read, directory } = await shop();
   const event = { id: "evt_1", object: "event", type: "charge.succeeded", data: { object: { id: "ch_1" } } };
   await mkdir(join(directory, "saved"));
   await writeFile(join(directory, "saved", "event.json"), `\ufeff${JSON.stringify(event, null, 2)}`);
-  const { file, stdout, stderr } = await init("saved/event.json", "--yes");
-  expect(file?.deliveries["charge-succeeded"], stderr).toMatchObject({
-    webhook: "POST /hooks/stripe",
-    sign: { scheme: "stripe" },
-  });
-  expect(stdout).toMatch(/FOUND .*a retry (wrote to orders|took effect) again/);
+  const { code, stdout, stderr } = await init("saved/event.json", "--yes");
+  expect(code, stderr).toBe(0);
+  expect(parse(await read("event.journey.yaml")).steps).toMatchObject([
+    { request: { path: "/hooks/stripe" }, sign: { scheme: "stripe" } },
+  ]);
+  expect(stdout).toMatch(/repeat of POST \/hooks\/stripe runs again/);
 });
 
-test("a caller's setup runs once for all operations, and a 202 without a job gets no `pending`", async () => {
+test("a caller's setup runs once for all operations", async () => {
   const received: string[] = [];
   await using server = createServer(({ method, url, headers }, response) => {
     received.push(`${method} ${url}`);
@@ -205,10 +154,9 @@ test("a caller's setup runs once for all operations, and a 202 without a job get
   };
   const callers = { ann: { setup: { account: { request: { path: "/accounts", body: {} }, value: "/id" } } } };
   const directory = await temporaryFiles({ "target.yaml": JSON.stringify({ urls: [url], callers, operations }) });
-  const { code, stdout, stderr } = await idemproof(["init", "target.yaml", "--yes"], { directory });
+  const { code, stderr } = await idemproof(["init", "target.yaml", "--yes"], { directory });
   expect(code, stderr).toBe(0);
-  expect(received.filter((line) => line === "POST /accounts")).toHaveLength(1);
-  expect(stdout + (await readFile(join(directory, "target.yaml"), "utf8"))).not.toContain("pending");
+  expect(received).toEqual(["POST /accounts", "POST /a", "POST /b"]);
 });
 
 test("a document on another machine is not downloaded without --allow-host", async () => {

@@ -13,7 +13,7 @@ vi.setConfig({ testTimeout: 120_000 });
 const WITHOUT_SANDBOX = {
   NODE_OPTIONS: `--import=${join(import.meta.dirname, "../../dev/testing/without-sandbox.js")}`,
 };
-const ORDER = ["--request", "POST /orders", "--body", '{"amount":5}', "--ready", "GET /"];
+const ORDER = ["--operations", "--request", "POST /orders", "--body", '{"amount":5}', "--ready", "GET /"];
 
 /**
  * This service prefers .env to its environment, prints a secret from it, and calls the developer's server per order.

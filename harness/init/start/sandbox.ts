@@ -95,9 +95,8 @@ export function startedTarget(given: Given): Target | null {
   const start = mapIn(given.place, ["start"]);
   if (start["sandbox"] === undefined) return null;
   const place = { ...given.place, start: { ready: "GET /", ...start } };
-  const { callers: _, ...rest } = given;
   try {
-    return bareTarget({ ...rest, place, own: {}, caller: {} });
+    return bareTarget({ ...given, place, own: {}, caller: {} });
   } catch (error) {
     // An invalid file cannot have started anything.
     if (error instanceof Failure) return null;

@@ -27,8 +27,6 @@ export interface Recorded {
   readonly atMs?: number | undefined;
   /** The variables that a script sets from the response, each with its location in that response. */
   readonly captures?: Readonly<Record<string, Source>> | undefined;
-  /** True for a copy that `init` sent to create a second object. It does not change the session. */
-  readonly isSpare?: boolean;
   /** The request's variables that a pre-request script computes. */
   readonly computed?: readonly string[];
   /** Why the request cannot be sent. */

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { CLOCK_READING, epochMsOf, isDateOrTime, SIGNED_TIME, startsWithDate } from "./dates.ts";
+import { epochMsOf, isDateOrTime, SIGNED_TIME, startsWithDate } from "./dates.ts";
 
 test("a date counts with or without its time, but only at the start", () => {
   const dates = ["2024-02-29", "2024-02-29T10:00:00Z", "2024-02-29 10:00"];
@@ -19,8 +19,4 @@ test("each form of one moment gives the same milliseconds", () => {
 test("the time of a signature tells seconds from milliseconds", () => {
   expect(SIGNED_TIME.exec("t=1709200800,v1=ab")?.slice()).toEqual(["1709200800", undefined]);
   expect(SIGNED_TIME.exec("t=1709200800123,v1=ab")?.slice()).toEqual(["1709200800123", "123"]);
-});
-
-test("a response without its clock readings keeps its ids", () => {
-  expect("17 at 10:00:00.5 or 1709200800".replaceAll(CLOCK_READING, "")).toBe("17 at  or ");
 });

@@ -7,8 +7,6 @@ export const WHOLE_TIME = new RegExp(`^(?:${TIME.source})$`);
 export const WHOLE_DATE = /^\d{4}-\d\d-\d\d$/;
 /** Matches the Unix time of a signature. The group is set if it is in milliseconds. */
 export const SIGNED_TIME = /\b[12]\d{9}(\d{3})?\b/;
-/** Matches what differs between two responses only because time has passed: a time of day, or a Unix time. */
-export const CLOCK_READING = /\d\d:\d\d:[\d.]+|\b1\d{9}\b/g;
 export const DATE_AND_SECONDS = "2000-01-01 00:00:00".length;
 export const SECONDS_DIGITS = 10;
 

@@ -15,12 +15,10 @@ import type { AttemptPlan } from "../../model/run/scenario.ts";
 import { meantStatus } from "../../model/target/inner-error.ts";
 import { meaningOf } from "../../model/target/meaning.ts";
 import type { Outcome, Responded } from "../../model/target/operation.ts";
-import type { Values } from "../../model/target/payload-format.ts";
 import { redactedOutcome, secretsOf } from "../../model/target/secrets.ts";
 import type { Target, TargetOperation } from "../../model/target/target.ts";
 import type { BuiltAttempt } from "../../service/sending/built-attempt.ts";
 import { AttemptBuilder } from "../run/sending/attempt-builder.ts";
-import { setupFailure } from "../run/sending/caller-request.ts";
 import type { CallerSessions } from "../run/sending/caller-sessions.ts";
 import { SentNames } from "../run/sending/sent-names.ts";
 import { SharedSessions } from "./shared-sessions.ts";
@@ -31,7 +29,6 @@ const ERROR_TRIES = 3;
 const REPEATS_MAX = 20;
 /** The most retries after a server error, counted over all clients. */
 const ERROR_REPEATS_MAX = 100;
-export const ALL_REPEATS_MAX = REPEATS_MAX + ERROR_REPEATS_MAX;
 
 export interface Exchange {
   /** Send another request with this `operation` to make a retry. */
@@ -99,31 +96,6 @@ export class Client {
     return new Client(this.traffic, target, endpoint, this.#sessions);
   }
 
-  /**
-   * Runs the `setup` of an operation once, and throws if it fails. A run would instead retry it for 20 seconds after a
-   * 5xx.
-   */
-  async trySetup(): Promise<void> {
-    const { setup } = this.operation;
-    if (setup === undefined) return;
-    this.traffic.sent += Object.keys(setup).length;
-    await this.#sessions
-      .setUp(this.#defaults.caller, setup, { place: "setup", tries: 2 }, { operation: randomUUID() })
-      .catch((error: unknown) => {
-        throw setupFailure(error, "cannot create the data that it needs");
-      });
-  }
-
-  /**
-   * Runs the `setup` of a new operation. `marks` holds the values that may identify the operation in a table, by step
-   * name.
-   */
-  async prepare(): Promise<{ readonly operation: string; readonly marks: Values }> {
-    const { operation } = await this.#prepared({});
-    const { reference } = this.#builder.namesOf(operation);
-    return { operation, marks: { operation: reference, ...this.#sessions.setups.valuesOf(reference) } };
-  }
-
   async #prepared(given: Partial<AttemptPlan>): Promise<AttemptPlan> {
     const plan = { operation: randomUUID(), ...this.#defaults, ...given };
     const before = [...this.#sessions.setups.finished].length;
@@ -145,15 +117,13 @@ export class Client {
   }
 
   /**
-   * Sends a new plan from `next` after each server error. A sporadic error is recorded, and is not mistaken for the
+   * Sends a new plan from `next` after each server error. A sporadic error is then not mistaken for the
    * usual behaviour.
    */
   async sendNew(next: () => Partial<AttemptPlan>): Promise<Exchange> {
-    const errors: string[] = [];
-    for (;;) {
+    for (let tries = 1; ; tries += 1) {
       const exchange = await this.#sendPatiently(next());
-      if (exchange.isSuccess) this.traffic.sporadicErrors.push(...errors);
-      if (meantStatus(exchange.answer) < 500 || errors.push(exchange.shown) === ERROR_TRIES) return exchange;
+      if (meantStatus(exchange.answer) < 500 || tries === ERROR_TRIES) return exchange;
       if (this.traffic.errorRepeats >= ERROR_REPEATS_MAX) return exchange;
       this.traffic.errorRepeats += 1;
     }
@@ -203,17 +173,6 @@ export class Client {
       () => undefined,
     );
     return landed.map(({ outcome }) => this.#exchangeOf(plan, built, outcome));
-  }
-
-  /**
-   * Sends a GET as the first caller. Strips the base path from `link` if it is there, because it is added to every
-   * request.
-   */
-  async get(link: string): Promise<Responded> {
-    const base = this.traffic.urls[0]?.pathname.replace(/\/$/, "") ?? "";
-    const path = link.startsWith(`${base}/`) ? link.slice(base.length) : link;
-    const headers = this.#sessions.headersOf(this.#defaults.caller);
-    return this.#responseOf(await sendCounted(this.traffic, { method: "GET", path, headers, body: "" }));
   }
 
   #exchangeOf({ operation }: AttemptPlan, { attempt }: BuiltAttempt, outcome: Outcome): Exchange {

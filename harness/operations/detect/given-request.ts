@@ -8,46 +8,10 @@ import { isPattern, withField } from "../../core/field.ts";
 import { isMap, parseJson, valueAt } from "../../core/json.ts";
 import { withValue } from "../../core/payload-text.ts";
 import { checkDepth } from "../../http/samples/body-depth.ts";
-import {
-  isKeyField,
-  isKeyHeader,
-  isRequestId,
-  type KeyPlace,
-  PATH_PLACE,
-  USUAL_PLACE,
-} from "../../http/samples/key-place.ts";
+import { isKeyField, isKeyHeader, type KeyPlace, PATH_PLACE } from "../../http/samples/key-place.ts";
 import { multipartFields } from "../../http/samples/multipart.ts";
-import { type Candidate, leavesIn, nameAt, operationName, type Sample } from "../../http/samples/sample.ts";
-import type { Headers } from "../../model/target/operation.ts";
+import { leavesIn, nameAt, type Sample } from "../../http/samples/sample.ts";
 import { formJson } from "../../model/target/payload-form.ts";
-
-const LIKELY_KEY = /request[-_]?(id|key|token)$|\/client_?token$|dedup\w*([-_](id|key))?$|^(webhook|svix)-id$/i;
-
-/** `place` is the location of the idempotency key, or null if the user did not give one. */
-export function givenCandidate(given: Sample, place: KeyPlace | null): Candidate {
-  const type = given.headers["content-type"];
-  const isUsual = type === undefined || /^application\/(json|x-www-form-urlencoded)\s*(;|$)/i.test(type);
-  const sample = withBody({ ...given, headers: isUsual ? {} : { "content-type": type } }, given.body);
-  const found = place ?? keyIn({ ...sample, headers: given.headers });
-  const key = found ?? likelyKeyIn({ ...sample, headers: given.headers }) ?? USUAL_PLACE;
-  return {
-    line: `${given.method} ${given.path.replace(/\?.*/, "")}`,
-    name: operationName(given.path),
-    key,
-    isKeyAssumed: found === null,
-    isNamed: true,
-    // Removes only a certain key from the sample. A field that only looks like a key may be required next to the real
-    // key.
-    samples: [found === null ? sample : withoutKey(sample, key)],
-    success: 201,
-  };
-}
-
-/** All headers except `content-type` and the key, which belongs to a single request. */
-export function callerHeaders(headers: Headers, key: KeyPlace): Headers {
-  const others = ["content-type", "header" in key ? key.header.toLowerCase() : ""];
-  return Object.fromEntries(Object.entries(headers).filter(([name]) => !others.includes(name)));
-}
 
 /** Sets the request's body. Throws if it is neither JSON nor a form, and there is no `content-type` header. */
 export function withBody(sample: Sample, given: string): Sample {
@@ -81,14 +45,6 @@ function keyInText(body: string): KeyPlace | null {
   const [, before] = /([^$\n{}]{1,24})\$\{key\}/.exec(body) ?? /(@idempotent\(\s*key:\s*\\")/.exec(body) ?? [];
   if (before === undefined) return null;
   return { body: String.raw`${before.replaceAll(/[^\w\s@:=<>"]/g, "\\$&")}(\$\{key\}|[\w-]*)` };
-}
-
-/** Finds a request id. It may be the key or only a tracing id, which the service's behaviour shows later. */
-function likelyKeyIn({ headers, body }: Sample): KeyPlace | null {
-  const header = Object.keys(headers).find((name) => LIKELY_KEY.test(name) || isRequestId(name));
-  if (header !== undefined) return { header };
-  const field = leavesIn(body).find(({ pointer, value }) => typeof value === "string" && LIKELY_KEY.test(pointer));
-  return field === undefined ? null : { body: field.pointer };
 }
 
 /**

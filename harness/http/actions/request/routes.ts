@@ -6,9 +6,6 @@ import { PASSWORD_FIELD } from "../../../model/text/secret-names.ts";
 import { isLoginPath } from "../../samples/route-words.ts";
 import { leavesIn, nameAt, operationName, type Sample } from "../../samples/sample.ts";
 
-/** Matches paths that would end a session, or change a password that later requests need. */
-const ENDS_A_SESSION = /log[-_]?out|sign[-_]?out|passw|refresh/i;
-
 export function isWrite(request: Sample): boolean {
   return request.method !== "GET" && !/^\s*(query\b|\{)/.test(queryOf(request));
 }
@@ -22,10 +19,6 @@ export function isAboutAccount(request: Sample): boolean {
 
 export function isLogin(request: Sample): boolean {
   return request.method === "POST" && isLoginPath(request.path, mutationOf(request));
-}
-
-export function endsSession(request: Sample): boolean {
-  return ENDS_A_SESSION.test(pathOf(request)) && !isLogin(request);
 }
 
 /** The request's route, such as `POST /wallets/{id}/deposits`. Requests with the same route are one operation. */

@@ -1,23 +1,18 @@
 /**
- * Adapts a recorded request to a fresh database. Its ids, tokens, and cookies are replaced by links to values in
+ * Adapts a recorded request to a fresh database. Its ids and tokens are replaced by links to values in
  * earlier responses.
  */
 
 import { hash } from "node:crypto";
-import { cookieSource } from "../../../http/actions/offers.ts";
 import { isId } from "../../../http/actions/origins.ts";
 import { isAboutAccount } from "../../../http/actions/request/routes.ts";
 import { type Slot, withSlots } from "../../../http/actions/slots.ts";
-import { cookiesIn } from "../../../http/cookies.ts";
 import { isKeyField, isKeyHeader, isRequestId } from "../../../http/samples/key-place.ts";
-import { MULTIPART_TYPE, multipartText } from "../../../http/samples/multipart.ts";
 import type { Sample } from "../../../http/samples/sample.ts";
 import { TEST_USER_ID } from "../../../http/samples/test-values.ts";
-import { formText } from "../../../model/target/payload-form.ts";
 import { VARIABLE, type Variables } from "../files/variables.ts";
 import type { Recorded } from "../recorded.ts";
-import { type Base, rebased } from "./base-path.ts";
-import { linkAsText, linkByLostOrigin, linkByScript, linkByValue, linksByName, linkTo, tokenLinks } from "./links.ts";
+import { linkAsText, linkByLostOrigin, linkByScript, linkByValue, linksByName, tokenLinks } from "./links.ts";
 import { isSecretSlot, type Secrets } from "./secrets.ts";
 import type { Link, Linked, Step } from "./step.ts";
 
@@ -26,36 +21,23 @@ export interface Known {
   readonly steps: readonly Step[];
   readonly secrets: Secrets;
   readonly defaults: Variables;
-  /** The path prefix of the requests that worked. */
-  readonly base: Base;
   /** The links that were guessed by name in requests that worked, by id or variable. */
   readonly guesses: ReadonlyMap<string, Link>;
 }
 
 /** Options that select a variant of a recorded request. Variants are tried until the service accepts one. */
 export interface Way {
-  /**
-   * The request is part of a journey. It is sent once to each fresh database by a client that keeps cookies, so it
-   * keeps its recorded keys.
-   */
-  readonly isJourney?: boolean;
   /** A token to send instead of the recorded credential. */
   readonly token?: Link;
-  /** Sends the cookies in addition to a token. A request without a token always sends them. */
-  readonly hasCookies?: boolean;
   readonly hasRecordedSecrets?: boolean;
   /** Replaces ids that occur in no response with ids from the replay, matched by name. */
   readonly guessesIds?: boolean;
   /** Sends numbers from responses as strings in the body. */
   readonly hasTextIds?: boolean;
-  /** Takes the key from an earlier response that issued it. */
-  readonly hasIssuedKey?: boolean;
-  readonly isMultipart?: boolean;
-  readonly base?: Base;
 }
 
 const LOOKS_LIKE_ID = /^(?!v\d+$)[\w.:-]*\d[\w.:-]*$|^[<:{]|[-_](id|here)$/i;
-/** Shorter ids and cookies cannot be identified by their value alone. */
+/** Shorter ids cannot be identified by their value alone. */
 const LONG_CHARACTERS_MIN = 8;
 
 export class Linking implements Linked {
@@ -65,8 +47,6 @@ export class Linking implements Linked {
   readonly guesses = new Map<string, Link>();
   /** The id variables that no response fills. They get generated values. */
   readonly open: string[] = [];
-  /** Set if the request needs a second object like the one that this step created. */
-  lacksAnother: Step | undefined;
   readonly #known: Known;
   readonly #way: Way;
 
@@ -77,15 +57,11 @@ export class Linking implements Linked {
     const own = recorded.request.headers;
     const carrier = Object.keys(own).find((name) => /auth|(?<![cx]srf-?)token|api-?key/.test(name)) ?? "authorization";
     const headers = { ...(way.token && { [carrier]: "Bearer token" }), ...own };
-    const path = rebased(recorded.request.path, way.base ?? known.base);
-    const request = withSlots({ ...recorded.request, path, headers }, (slot) =>
+    const request = withSlots({ ...recorded.request, headers }, (slot) =>
       way.token && slot.kind === "header" && slot.name === carrier ? this.#use(way.token) : this.#ofSlot(slot),
     );
-    const hasToken = /\$\{(?!env:)/.test(request.headers[carrier] ?? "");
-    const cookie = way.isJourney || (hasToken && !way.hasCookies) ? "" : this.#cookies();
     const body = way.hasTextIds ? this.#withTextIds(request.body) : request.body;
-    const whole = { ...request, body, headers: { ...request.headers, ...(cookie !== "" && { cookie }) } };
-    this.request = way.isMultipart ? multipart(whole) : whole;
+    this.request = { ...request, body };
   }
 
   #use(link: Link | undefined): string | undefined {
@@ -102,12 +78,10 @@ export class Linking implements Linked {
 
   #ofSlot(slot: Slot): string | undefined {
     const isKey = slot.kind === "header" ? isKeyHeader(slot.name) : isKeyField(slot.name);
-    const issued =
-      isKey && ["header", "field"].includes(slot.kind) && (this.#way.hasIssuedKey || this.#way.isJourney)
-        ? this.#issuedKey(slot)
-        : undefined;
+    const issued = isKey && ["header", "field"].includes(slot.kind) ? this.#issuedKey(slot) : undefined;
     if (issued !== undefined) return issued;
-    if (isKey && this.#way.isJourney && slot.value.match(VARIABLE) === null)
+    // A journey is sent once to each fresh database, so it keeps its recorded keys.
+    if (isKey && slot.value.match(VARIABLE) === null)
       return this.#known.secrets.hidden(slot) === undefined ? undefined : "${key}";
     if (isKey || (slot.kind === "header" && isRequestId(slot.name)) || slot.value === "${key}")
       return slot.value.startsWith('"') ? '"${key}"' : "${key}";
@@ -162,27 +136,8 @@ export class Linking implements Linked {
   #guess(id: string, slot: Slot): Link | undefined {
     const all = linksByName(slot, this.#known.steps);
     const link = this.guesses.get(id) ?? this.#known.guesses.get(id) ?? all.find((one) => !this.links.includes(one));
-    if (link === undefined) this.lacksAnother ??= all[0]?.step;
-    else this.guesses.set(id, link);
+    if (link !== undefined) this.guesses.set(id, link);
     return link;
-  }
-
-  /** Builds the cookie header. A session cookie stays linked to its login, even if every response renews it. */
-  #cookies(): string {
-    const { steps, secrets } = this.#known;
-    const setters = new Map<string, Step>();
-    for (const step of steps.filter(({ recorded }) => !recorded.isSpare))
-      for (const [name, value] of cookiesIn(step.reply.headers))
-        if (value !== "" && (!setters.has(name) || isAboutAccount(step.request))) setters.set(name, step);
-    // Sends no earlier cookies with a login, because another user starts a new session.
-    if (isAboutAccount(this.recorded.request) && !this.#way.hasCookies) setters.clear();
-    const linked = [...setters].map(([name, step]) => `${name}=${this.#use(linkTo(step, cookieSource(name)))}`);
-    const others = [...this.recorded.cookies].filter(
-      ([name, value]) => !setters.has(name) && value.length >= LONG_CHARACTERS_MIN && !value.includes("{{"),
-    );
-    const value = others.map((pair) => pair.join("=")).join("; ");
-    const isSent = this.#way.hasRecordedSecrets && value !== "";
-    return [...linked, ...(isSent ? [secrets.variable({ kind: "header", name: "cookie", value })] : [])].join("; ");
   }
 }
 
@@ -195,9 +150,4 @@ function madeUp(variable: string, about: string): string {
   if (/^user[_-]?id$/i.test(variable)) return TEST_USER_ID;
   if (!isId(variable)) return `test${hex.slice(0, 6)}`;
   return hex.replace(/^(.{8})(.{4}).(.{3}).(.{3})(.{12}).*/, "$1-$2-4$3-8$4-$5");
-}
-
-function multipart({ isForm: _, ...request }: Sample): Sample {
-  const headers = { ...request.headers, "content-type": MULTIPART_TYPE };
-  return { ...request, headers, body: multipartText(new URLSearchParams(formText(request.body))) };
 }

@@ -1,7 +1,6 @@
 import { expect, test } from "vitest";
 import { offersIn, type Reply, valueIn } from "../../../http/actions/offers.ts";
 import { type RawRequest, recorded } from "../recorded.ts";
-import { SAME_BASE } from "./base-path.ts";
 import { Linking } from "./linking.ts";
 import { linkByScript, linksByName } from "./links.ts";
 import { Secrets } from "./secrets.ts";
@@ -29,7 +28,7 @@ function taken(raw: Partial<RawRequest>, pages: readonly Partial<Reply>[], saved
     };
   });
   const one = recorded({ method: "POST", url: "/orders", headers: [], body: "", ...raw });
-  const known = { steps, secrets: new Secrets({ requests: [one] }), defaults: {}, guesses: new Map(), base: SAME_BASE };
+  const known = { steps, secrets: new Secrets({ requests: [one] }), defaults: {}, guesses: new Map() };
   const { request, links } = new Linking(one, known, {});
   const text = JSON.stringify({ ...request, headers: { ...request.headers, cookie: "" } });
   return links

@@ -107,8 +107,7 @@ function linkToMaker(step: Step, source: Source, steps: readonly Step[]): Link {
 
 /** Links to the possible credentials in the replay's responses, the latest first. */
 export function tokenLinks(steps: readonly Step[]): readonly Link[] {
-  const own = steps.filter(({ recorded }) => !recorded.isSpare);
-  return ranked(own.toReversed(), ({ request }) => Number(!isAboutAccount(request))).flatMap((step) =>
+  return ranked(steps.toReversed(), ({ request }) => Number(!isAboutAccount(request))).flatMap((step) =>
     step.offers
       .filter(({ name, value }) => TOKEN.test(name) && value.length >= UNIQUE_CHARACTERS_MIN)
       .filter(({ name, source }) => !/refresh|[cx]srf|expir/i.test(name) && source.header !== "set-cookie")

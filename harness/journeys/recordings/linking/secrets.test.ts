@@ -1,7 +1,6 @@
 import { expect, test } from "vitest";
 import { keepInherited } from "../../../model/target/secrets.ts";
 import { basic, type RawRequest, recorded } from "../recorded.ts";
-import { SAME_BASE } from "./base-path.ts";
 import { Linking } from "./linking.ts";
 import { Secrets } from "./secrets.ts";
 
@@ -55,7 +54,6 @@ test.each<[string, Partial<RawRequest>]>([
     secrets: new Secrets({ requests: [one] }),
     defaults: {},
     guesses: new Map(),
-    base: SAME_BASE,
   };
   for (const hasRecordedSecrets of [false, true]) {
     const text = JSON.stringify(new Linking(one, known, { hasRecordedSecrets }).request);
@@ -72,7 +70,6 @@ test("a card token, a key, and a plain word stay as they are", () => {
     secrets: new Secrets({ requests: [one] }),
     defaults: {},
     guesses: new Map(),
-    base: SAME_BASE,
   };
   expect(new Linking(one, known, {}).request).toEqual(one.request);
 });
@@ -86,7 +83,7 @@ test("a secret of the shell and a constant random header are secrets under any n
     ] as const;
     return recorded({ method: "POST", url, headers, body: '{"via":"madeup-of-shell"}' });
   });
-  const known = { steps: [], secrets: new Secrets({ requests }), defaults: {}, guesses: new Map(), base: SAME_BASE };
+  const known = { steps: [], secrets: new Secrets({ requests }), defaults: {}, guesses: new Map() };
   const text = JSON.stringify(requests.map((one) => new Linking(one, known, {}).request));
   expect(text).not.toContain("madeup");
   expect(known.secrets.hidden({ kind: "header", name: "x-nonce", value: "a1b2c3d4e5f6g0" })).toBeUndefined();

@@ -24,8 +24,6 @@ export interface Linked {
 }
 
 export interface Step extends Linked {
-  /** After the replay, an id that works only once is replaced by `${number}`. */
-  request: Sample;
   /** The response in the replay. */
   readonly reply: Reply;
   readonly offers: readonly Offer[];

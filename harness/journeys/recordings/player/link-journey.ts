@@ -13,7 +13,6 @@ import { writtenRequest } from "../../../http/samples/sample.ts";
 import type { SavedStep } from "../../../model/target/journeys.ts";
 import { withoutEnvironment } from "../../../model/target/secrets.ts";
 import type { SetupRequest } from "../../../model/target/setup.ts";
-import { SAME_BASE } from "../linking/base-path.ts";
 import { type Known, Linking, type Way } from "../linking/linking.ts";
 import { tokenLinks } from "../linking/links.ts";
 import { hasWorked, refusesCaller } from "../linking/player.ts";
@@ -78,7 +77,6 @@ function wasRefused({ request, reply }: Recorded): boolean {
 class Linker implements Known {
   readonly steps: Step[] = [];
   readonly guesses = new Map<string, Link>();
-  readonly base = SAME_BASE;
   readonly secrets: Secrets;
   readonly defaults: Known["defaults"];
   readonly #sender: StepSender;
@@ -103,7 +101,7 @@ class Linker implements Known {
    */
   async add(recorded: Recorded, client: number, mayWait: boolean): Promise<string | null> {
     for (const slot of slotsOf(recorded.request)) this.#unsent.delete(idOf(slot));
-    const ways: Way[] = [{ isJourney: true }];
+    const ways: Way[] = [{}];
     const sent = new Set<string>();
     let first: string | undefined;
     for (const way of ways) {

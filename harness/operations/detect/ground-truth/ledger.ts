@@ -3,11 +3,11 @@
  * unique marker.
  */
 
+import { hash } from "node:crypto";
 import { leavesIn, nameAt, operationName, ranked } from "../../../http/samples/sample.ts";
 import type { SqlSyntax } from "../../../service/stores/sql-syntax.ts";
 import { bare, type Cell, holds, sqlText, type WrittenRow } from "../../../service/stores/written-row.ts";
 import type { Exchange } from "../client.ts";
-import { type Records, recordsIn, traces } from "./records.ts";
 
 export interface Ledger {
   readonly table: string;
@@ -21,8 +21,6 @@ export interface Ledger {
   readonly numbers?: readonly string[];
   /** The one of `numbers` that a duplicate increases instead of inserting a row. */
   readonly total?: string;
-  /** Where the key records are, assuming that this table holds the effects. */
-  readonly records: Records;
   /** Set to a `setup` step if the marker is a short id from that step. Other steps may return the same ids. */
   readonly counter?: string;
 }
@@ -61,7 +59,6 @@ export function ledgersIn(
     const { table } = row;
     const ledger = {
       table,
-      records: recordsIn(rows, sent.key, row, dialect),
       reference: referenceIn(row, sent, dialect) ?? "",
     };
     const others = inserted.filter((one) => one.table === table && one !== row);
@@ -72,6 +69,12 @@ export function ledgersIn(
       return [{ ...ledger, condition: null, columns: responseColumns(row, sent, fields), numbers }];
     return conditionsFor(row, others, values).map((condition) => ({ ...ledger, condition, columns: [] }));
   });
+}
+
+/** The forms in which a service may store a key: unchanged, or as a common hash. */
+function traces(key: string): readonly string[] {
+  const hashes = ["sha256", "sha1", "md5"].map((name) => hash(name, key, "hex"));
+  return [key, ...hashes, hash("sha256", key, "base64url"), hash("sha256", key, "base64")];
 }
 
 function referenceIn(row: WrittenRow, { reference, key }: Sent, dialect: SqlSyntax): string | null {
@@ -128,10 +131,6 @@ function conditionsFor(row: WrittenRow, others: readonly WrittenRow[], values: r
 
 function isEqual({ text }: Cell, value: string): boolean {
   return text !== null && text !== "" && (text.toLowerCase() === value.toLowerCase() || Number(text) === Number(value));
-}
-
-export function totalsQuery({ table, reference }: Ledger, column: string): string {
-  return `select ${reference} as operation, sum(${column}) as ${column} from ${table} group by 1`;
 }
 
 /** Builds one query for all ledgers. A table that several operations write to is read once. */

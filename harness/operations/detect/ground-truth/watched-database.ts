@@ -57,12 +57,6 @@ export class WatchedDatabase implements AsyncDisposable {
     return this.hasLog && this.#logged.has(table);
   }
 
-  /** Says why the tables were searched, for a comment in the target file. */
-  get way(): string {
-    const why = typeof this.#log === "string" ? `no change log: ${this.#log}` : this.#log.omitted.join("; ");
-    return `found by a search of the tables (${why})`;
-  }
-
   /** The rows that were written or deleted since the last call. Empty without a log. */
   async changes(): Promise<readonly WrittenRow[]> {
     const commits = await this.#commits();

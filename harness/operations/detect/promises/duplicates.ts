@@ -54,11 +54,6 @@ export async function ofDuplicates({ client, identity }: Trial): Promise<readonl
   return [responses, ofRetryAfter(conflicts)];
 }
 
-/** Rewords the observation for a target file whose run can read the effects. */
-export function withEffectsSeen(observation: Observation): Observation {
-  return { ...observation, seen: observation.race?.seen ?? observation.seen };
-}
-
 function ofResponses(conflicts: readonly Exchange[], ofHandler: readonly Exchange[]): Observation {
   const [conflict] = conflicts;
   if (conflict === undefined && ofHandler[0] !== undefined)

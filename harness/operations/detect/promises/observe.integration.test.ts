@@ -7,7 +7,7 @@ import { strict } from "../../../model/contracts/strict.ts";
 import { parseTarget } from "../../../target-file/target-file.ts";
 import { Client } from "../client.ts";
 import { compared, nearest } from "./compare.ts";
-import { contractFrom, observe } from "./observe.ts";
+import { observe } from "./observe.ts";
 
 const response = (status: number, headers = {}) => ({ status, headers, body: { code: `code-${status}` } });
 const coded = (status: number) => ({ status, pointer: "/code", value: `code-${status}` });
@@ -77,10 +77,9 @@ test.concurrent.each<readonly [string, Partial<Page>, object]>([
   expect(Object.fromEntries(lines.map((line) => [line.promise, line.observed]))).toMatchObject(expected);
 });
 
-test.concurrent("an ignored payload is never written as a promise, and agrees only with a contract that says so", async () => {
+test.concurrent("an ignored payload agrees only with a contract that says so", async () => {
   const seen = await observed({ header: "Idempotency-Key" });
   const line = ({ promise }: { promise: string }) => promise === "fingerprint";
-  expect(contractFrom(seen).find(line)?.value).toBe("undocumented");
   expect(compared(strict, seen).find(line)).toMatchObject({ observed: "none", agrees: false });
   expect(compared({ ...strict, fingerprint: "none" }, seen).find(line)?.agrees).toBe(true);
   expect(contracts.find(({ id }) => id === nearest(contracts, seen)[0]?.id)?.mismatch).toBe("undocumented");
@@ -100,17 +99,4 @@ test("keys that are not UUIDs contradict only a contract that refuses them", () 
   const agrees = (malformed: typeof strict.key.malformed) =>
     compared({ ...strict, key: { ...strict.key, format: "uuid", malformed } }, seen).every((line) => line.agrees);
   expect([agrees("undocumented"), agrees(strict.key.malformed)]).toEqual([true, false]);
-});
-
-test.concurrent("a file promises only what all its operations keep", async () => {
-  const seen = await Promise.all([
-    observed(USUAL),
-    observed({ ...USUAL, missing: response(400), mismatch: response(409), longest: 40 }),
-  ]);
-  const lines = Object.fromEntries(contractFrom(seen.flat()).map(({ promise, value }) => [promise, value]));
-  expect(lines).toMatchObject({
-    "key.missing": "undocumented",
-    "key.maxLength": 40,
-    mismatch: [coded(422), coded(409)],
-  });
 });

@@ -1,8 +1,6 @@
 /** Infers a contract from how a service treats keys. Promises that no request reveals stay `undocumented`. */
 import { setTimeout as sleep } from "node:timers/promises";
-import { isDeepStrictEqual } from "node:util";
 import { Failure } from "../../../core/fail.ts";
-import { distinct } from "../../../http/samples/sample.ts";
 import { type Client, type Exchange, refusalOf } from "../client.ts";
 import { Identity } from "../identity.ts";
 import { ofDuplicates } from "./duplicates.ts";
@@ -12,13 +10,6 @@ import { ofReplay } from "./retries.ts";
 import { ofError, ofPayloads, ofScope } from "./reuse.ts";
 import { sendSettled } from "./settled.ts";
 
-/**
- * The most requests for one operation with one caller: 3 plain, 17 keys, 21 duplicates, 9 payloads, 3 invalid, 5 of
- * another operation, 2 late retries.
- */
-export const OBSERVING_REQUESTS_MAX = 60;
-/** The most extra requests for a further caller, query, or failure that a file names. */
-export const OPTIONAL_REQUESTS_MAX = 13;
 /** The wait before a failed retry is sent again. A busy service may store its response this long after sending it. */
 const STORED_LATE_MS = 1_000;
 
@@ -87,34 +78,4 @@ export function byPromise(observations: readonly Observation[]): readonly SamePr
     );
     return [first, ...others];
   });
-}
-
-/** Combines the observations into what all operations keep, because a target file has only one contract. */
-function keptByAll(all: SamePromise): Observation {
-  const [first] = all;
-  const harm = all.find(({ actual }) => actual !== undefined);
-  if (all.every(({ value }) => isDeepStrictEqual(value, first.value))) return harm ?? first;
-  const { promise } = first;
-  const seen = `the operations differ: ${[...new Set(all.map((one) => one.seen))].join("; ")}`;
-  // Ignores operations for which this promise could not be tested.
-  const tried = /^(mismatch|inFlight\.answers)$/.test(promise) ? all.filter(({ isOpen }) => !isOpen) : all;
-  const values = tried.map(({ value }) => value);
-  if (values.every(Array.isArray)) return { promise, value: distinct(values.flat()), seen };
-  const lengths = values.filter((value) => typeof value === "number");
-  return harm ?? (lengths.length > 0 ? { promise, value: Math.min(...lengths), seen } : unseen(promise, seen));
-}
-
-/** Merges the observations of all operations into the target file's single contract. */
-export function contractFrom(observations: readonly Observation[]): readonly Observation[] {
-  const groups = byPromise(observations);
-  const keysDiffer = groups.some(
-    (all) =>
-      /^key\.(missing|maxLength|format)$/.test(all[0].promise) &&
-      new Set(all.map(({ value }) => String(value))).size > 1,
-  );
-  return groups
-    .map(keptByAll)
-    .map((one) =>
-      one.promise === "key.malformed" && keysDiffer ? unseen(one.promise, "the operations accept different keys") : one,
-    );
 }
