@@ -22,10 +22,8 @@ export async function refusalsOf(
       const client = await Client.open(traffic, target);
       const exchange = await client.send({ operation: crypto.randomUUID() });
       if (exchange.isSuccess) continue;
-      const advice = adviceOn(exchange.answer.status);
-      throw new Failure("not-ready", `it got ${exchange.shown}, expected a 2xx: ${advice}`, {
-        refusal: refusalOf(exchange, "first"),
-      });
+      const facts = { refusal: refusalOf(exchange, "first"), guess: `: ${adviceOn(exchange.answer.status)}` };
+      throw new Failure("not-ready", (guess) => `it got ${exchange.shown}, expected a 2xx${guess}`, facts);
     } catch (error) {
       if (!(error instanceof Failure) || error.code !== "not-ready") throw error;
       refusals.set(one, error);

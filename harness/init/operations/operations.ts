@@ -11,7 +11,6 @@ import { trafficTo } from "../../http/traffic.ts";
 import { withoutEnvironment } from "../../model/target/secrets.ts";
 import { mapIn, valueIn } from "../../target-file/file-value.ts";
 import type { Arguments } from "../arguments.ts";
-import { withoutAssumedPostgres } from "../draft-marks.ts";
 import { lookAt } from "../journeys/journeys.ts";
 import type { Proof } from "../journeys/test-for-run.ts";
 import { freeName, journeysOf } from "../journeys/wanted-journeys.ts";
@@ -76,10 +75,8 @@ export async function initOperations(
     ];
     const described = proposal.described.filter((one) => !refusals.has(one));
     const untested = leftOut.map(({ line }) => line);
-    const isDropped = valueIn(proof.given.place, ["start", "env", "DATABASE_URL"]) === undefined;
-    const ownText = isDropped ? withoutAssumedPostgres(output.ownText) : output.ownText;
     await output.save(
-      operationsText(proof.given, { ...sectionsOf(described), ...contract }, notes, { on, untested }, ownText),
+      operationsText(proof.given, { ...sectionsOf(described), ...contract }, notes, { on, untested }, output.ownText),
     );
     const operations = [...all.filter((one) => !refusals.has(one)).map(({ line }) => line), ...commands];
     return { ...NOTHING_SEEN, file: output.path, requests: proof.requests, operations, notes };
@@ -177,7 +174,7 @@ async function checked(given: Given, all: readonly Described[], contract: Writte
     look(running, signal, async () => {
       refusals = await refusalsOf(all, alone, shared, trafficTo(running.urls, signal, rateLimitOf(files)));
       const [one, cause] = [...refusals].find(([{ isNamed }]) => isNamed || refusals.size === all.length) ?? [];
-      if (one && cause) throw new Failure(cause.code, `${one.line}: ${cause.message}`, { cause });
+      if (one && cause) throw new Failure(cause.code, (guess) => `${one.line}: ${cause.wording(guess)}`, { cause });
       return all;
     }),
   );

@@ -4,6 +4,7 @@ import { parse } from "yaml";
 import { shortHash } from "../../core/short-hash.ts";
 import type { Written } from "../../http/samples/sample.ts";
 import { mapIn, valueIn } from "../../target-file/file-value.ts";
+import { withoutAssumedPostgres } from "../draft-marks.ts";
 import { completedText } from "./partial-text.ts";
 import { placeLines } from "./place-lines.ts";
 import { callersOf, type Given } from "./proposal.ts";
@@ -47,14 +48,14 @@ export function operationsText(
     ...untestedLines(given, seen),
     ...tableLines(seen),
   ];
-  return `${lined([HEAD, ...notes].map(comment))}\n${completed(own, body)}`;
+  return `${lined([HEAD, ...notes].map(comment))}\n${completed(keptOf(own, given), body)}`;
 }
 
 /** Returns a target file with journeys. The user's text `own` is returned unchanged if it is already complete. */
 export function journeysText(given: Given, notes: readonly string[], seen: Seen, own = ""): string {
   const isWhole = own !== "" && !isDraft(own) && valueIn(given.own, ["start", "ready"]) !== undefined;
   const body = [...startLines(given), ...untestedLines(given, seen), ...(isWhole ? [] : tableLines(seen))];
-  if (!isWhole) return `${lined([HEAD, ...notes].map(comment))}\n${completed(own, body)}`;
+  if (!isWhole) return `${lined([HEAD, ...notes].map(comment))}\n${completed(keptOf(own, given), body)}`;
   const text = completedText(own, lined(body));
   return isDeepStrictEqual(parse(text, { merge: true }), parse(own, { merge: true })) ? own : text;
 }
@@ -66,6 +67,11 @@ export function isDraft(text: string): boolean {
 /** Whether the draft still matches its checksum, and so contains no work of the user. */
 export function isUneditedDraft(text: string): boolean {
   return DRAFT.exec(text)?.[1] === shortHash(text.replace(DRAFT, ""));
+}
+
+/** Drops the PostgreSQL that a draft has guessed, if the service did not use it. */
+function keptOf(own: string, { place }: Given): string {
+  return valueIn(place, ["start", "env", "DATABASE_URL"]) === undefined ? withoutAssumedPostgres(own) : own;
 }
 
 function startLines(given: Given): readonly string[] {

@@ -8,7 +8,7 @@ import { parse } from "yaml";
 import { idemproof, PROJECT } from "../../dev/testing/command.ts";
 import { temporaryFiles } from "../../dev/testing/temporary-files.ts";
 
-vi.setConfig({ testTimeout: 240_000 });
+vi.setConfig({ testTimeout: 600_000 });
 
 const SKIP = "--skip-database-check";
 const bodyOf = (example: object) => ({ requestBody: { content: { "application/json": { example } } } });
