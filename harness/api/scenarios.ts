@@ -17,7 +17,6 @@ export async function loadScenarios(
   only?: readonly string[],
   except?: readonly string[],
 ): Promise<readonly Scenario[]> {
-  if (String(only) === JOURNEY.id) return [{ ...JOURNEY, plan: () => [] }];
   const files = (await readdir(FOLDER)).filter((name) => name.endsWith(".js") && !name.endsWith(".test.js")).sort();
   return chosenAmong(await Promise.all(files.map(load)), only, except);
 }

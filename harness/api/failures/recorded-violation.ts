@@ -68,15 +68,7 @@ export async function recordedViolation(path: string, id: string, again: GivenAg
   // Drops the interleaving, because in a group it cannot be judged without the baseline trials.
   const { order: _, ...whole } = violation;
   const ofRecipe = groupRecipeOf(report, id, scenario);
-  return {
-    report,
-    recipe,
-    violation: whole,
-    tests,
-    target,
-    notes,
-    ...(ofRecipe && { ofRecipe }),
-  };
+  return { report, recipe, violation: whole, tests, target, notes, ...(ofRecipe && { ofRecipe }) };
 }
 
 async function routeChoiceOf({ isOfJourney, operation, scenario, route }: ReportedViolation): Promise<RouteChoice> {

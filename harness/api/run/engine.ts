@@ -10,13 +10,8 @@ import { type OperationOptions, runOperationEngine } from "./operation-engine.ts
  * Runs and judges the tests. Throws a `Failure` if the run could not start, or if a restart emptied the tables. Other
  * problems are reported in the judgement.
  */
-export function run(target: Target, given: TestChoice, options: OperationOptions & JourneyOptions): Promise<Judgement> {
-  const tests = unwrapped(given);
+export function run(target: Target, tests: TestChoice, options: OperationOptions & JourneyOptions): Promise<Judgement> {
   return isOfScenarios(tests) ? runOperationEngine(target, tests, options) : runJourneyEngine(target, tests, options);
-}
-
-export function unwrapped(tests: TestChoice): TestChoice {
-  return (isOfScenarios(tests) && tests[0]?.chosen) || tests;
 }
 
 export type { RunOptions } from "./run-options.ts";

@@ -1,8 +1,7 @@
 /** `--route`: narrows the parts of a target file. */
 import { Failure } from "../../core/fail.ts";
 import { warn } from "../../core/warning.ts";
-import { namesRoute, noSuchRoute, type RouteChoice } from "../../model/run/route-choice.ts";
-import type { Scenario } from "../../model/run/scenario.ts";
+import { namesRoute, noSuchRoute } from "../../model/run/route-choice.ts";
 import type { TargetPart, TargetParts } from "./target-parts.ts";
 
 export function routeTexts(given: string | readonly string[] = []): readonly string[] | undefined {
@@ -69,8 +68,4 @@ function routesIn({ target }: TargetPart) {
     name,
     route: `${request.method} ${request.path}`,
   }));
-}
-
-export function withRouteChoice(scenario: Scenario, chosen: RouteChoice): Scenario {
-  return { ...scenario, chosen };
 }

@@ -16,7 +16,6 @@ import type { InterleavingLimits, InterleavingStart } from "./interleaving.ts";
 import type { InvariantId } from "./invariant.ts";
 import type { LoadLimits } from "./load.ts";
 import type { CallPoint, CallSite } from "./outbound.ts";
-import type { RouteChoice } from "./route-choice.ts";
 import type { Batch } from "./sequence.ts";
 import type { Skip } from "./skip-kind.ts";
 import type { StatementPlace } from "./statement-fault.ts";
@@ -67,8 +66,6 @@ export interface Scenario {
   readonly needs?: readonly Need[];
   /** Only for `fuzz`: the generated sequences that the plan is made of. */
   readonly batch?: Batch;
-  /** Only for `journey`: the routes and trials that its plan has. */
-  readonly chosen?: RouteChoice;
   /** Builds the steps. Called only if all preconditions in `needs` are met. */
   plan(context: PlanContext): Plan;
 }
