@@ -13,5 +13,3 @@ import { type OperationOptions, runOperationEngine } from "./operation-engine.ts
 export function run(target: Target, tests: TestChoice, options: OperationOptions & JourneyOptions): Promise<Judgement> {
   return isOfScenarios(tests) ? runOperationEngine(target, tests, options) : runJourneyEngine(target, tests, options);
 }
-
-export type { RunOptions } from "./run-options.ts";

@@ -3,8 +3,9 @@
 import { mkdtemp } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { type RunOptions, run } from "../../api/run/engine.ts";
+import { run } from "../../api/run/engine.ts";
 import { type EngineChoices, engineOptionsOf } from "../../api/run/engine-options.ts";
+import type { RunOptions } from "../../api/run/run-options.ts";
 import { sizeOf } from "../../api/run/run-size.ts";
 import { progressOn } from "../../api/terminal/progress.ts";
 import { Failure } from "../../core/fail.ts";

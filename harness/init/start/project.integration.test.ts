@@ -49,7 +49,7 @@ async function respond({ method, url, headers }, text) {
 }
 const server = require("node:http").createServer(async (request, response) => {
   const text = await require("node:stream/consumers").text(request);
-  const [status, body] = await respond(request, text).catch(() => [422, {}]);
+  const [status, body] = await respond(request, text).catch(() => [503, {}]);
   response.writeHead(status).end(JSON.stringify(body));
 });
 pool.query(\`create table if not exists users (email text primary key);
