@@ -68,7 +68,7 @@ const DATA_OF_USERS: Choice = {
 };
 
 const SECRETS: Choice = {
-  "cli/replay.integration": ["no file contains"],
+  "cli/again-report.integration": ["no file contains"],
   "service/process/reaper.integration": ["no secret", "stays out of"],
 };
 

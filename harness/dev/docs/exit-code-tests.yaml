@@ -7,8 +7,8 @@
 "`--against` finds only what the merge base has too":
   - "an old failure and an old question do not block, and nothing of the user's changes"
 "All failures are saved as known":
-  - "after `known --save`, the same failure passes, and another one with the same harm fails"
-"`again` or `replay` finds the failure fixed":
+  - "after `accept all`, the same failure passes, and another one with the same harm fails"
+"`again` finds the failure fixed":
   - "a failure stays open until its replay passes, and its files stay after that"
   - "a replay against a repaired target passes"
 "`bench` or `load` finds no harm, and misses none of your thresholds":
@@ -30,7 +30,7 @@
   - "a route that was safe fails when it runs again, also in an update and from the history alone"
 "The service repeats a payment at a mock with `ignoresKeys: true`":
   - "a payment that is repeated at a provider that ignores keys fails the run"
-"`again` or `replay` reproduces the failure":
+"`again` reproduces the failure":
   - "a failure stays open until its replay passes, and its files stay after that"
   - "a violation of check-then-act shows again, with the plans of the run, and every repeat writes a report"
 "`merge` reads a failed shard, or one service in `matrix` fails":
@@ -41,7 +41,7 @@
 "An option, the target file, or the file of known failures is wrong or missing":
   - "run %j is a usage error in plain words"
   - "a target file with %s is refused in a few lines"
-  - "after `known --save`, the same failure passes, and another one with the same harm fails"
+  - "after `accept all`, the same failure passes, and another one with the same harm fails"
   - "a misspelt field in a short known file is an error, because it would accept too much"
 "`--route` matches no route":
   - "a --route that matches nothing stops the run, and lists the routes"
@@ -101,7 +101,7 @@
   - "a run whose budget is spent before its first scenario is inconclusive, and names what it left out"
   - "a history that ends before the minimum of interleavings is inconclusive, and says why"
   - "a budget that ends before the first sequence gives no pass"
-"`again` or `replay` cannot repeat a failure, for example because its operation has changed in the target file":
+"`again` cannot repeat an open failure, for example because its operation has changed in the target file":
   - "`again` cannot tell after the target file has changed"
   - "one inconclusive repeat keeps a replay from passing"
 "`merge` lacks a shard, or the worst result of `matrix` is inconclusive":
