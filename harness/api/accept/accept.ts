@@ -4,6 +4,7 @@ import { existsSync } from "node:fs";
 import { readFile } from "node:fs/promises";
 import { dirname, join } from "node:path";
 import { Failure } from "../../core/fail.ts";
+import { unicodeText } from "../../core/file-encodings.ts";
 import { replaceFiles } from "../../core/replace-files.ts";
 import type { Answer, NumberedFinding } from "../../report/numbered.ts";
 import { reportsIn } from "../../report/parts/report-parts.ts";
@@ -11,7 +12,6 @@ import type { Report } from "../../report/report.ts";
 import { keysIn, withComment, withSetting } from "../../target-file/edit-setting.ts";
 import { newMistakeIn } from "../../target-file/target-file.ts";
 import { knownPathsOf } from "../failures/known-reports.ts";
-import { decoded } from "../reports/report-file.ts";
 import { routeGroupsOf } from "../reports/save-snapshots.ts";
 import { shownPath } from "../reports/shown-path.ts";
 import { storedRun } from "../stored-run.ts";
@@ -88,19 +88,19 @@ async function addSetting(drafts: Drafts, { path }: FoundTarget, line: string, c
   const before = drafts.get(path) ?? (await readFile(path));
   const bytes = withSetting(before, line, comment);
   if (bytes === undefined) throw new Failure("usage", `${path}: cannot edit this file safely. Add \`${line}\` to it`);
-  const mistake = newMistakeIn(keysIn(decoded(before)), keysIn(decoded(bytes)));
+  const mistake = newMistakeIn(keysIn(unicodeText(before)), keysIn(unicodeText(bytes)));
   if (mistake) throw new Failure("usage", `${path}: \`${line}\` does not fit, so nothing was accepted. ${mistake}`);
   drafts.set(path, bytes);
 }
 
 async function textOf(drafts: Drafts, path: string): Promise<string | undefined> {
   const bytes = drafts.get(path) ?? (existsSync(path) ? await readFile(path) : undefined);
-  return bytes && decoded(bytes);
+  return bytes && unicodeText(bytes);
 }
 
 async function editOf(path: string, content: Buffer): Promise<Change & { readonly content: Buffer }> {
   const linesOf = (text = ""): readonly string[] => text.split(/[\r\n]+/).map((line) => line.replace(/,$/, ""));
-  const [before, after] = [linesOf(await textOf(new Map(), path)), linesOf(decoded(content))];
+  const [before, after] = [linesOf(await textOf(new Map(), path)), linesOf(unicodeText(content))];
   return { path, content, removed: surplusOf(before, after), added: surplusOf(after, before) };
 }
 

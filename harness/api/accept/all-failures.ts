@@ -5,6 +5,7 @@ import { readFile } from "node:fs/promises";
 import { join } from "node:path";
 import { counted } from "../../core/counted.ts";
 import { Failure } from "../../core/fail.ts";
+import { unicodeText } from "../../core/file-encodings.ts";
 import { withCommentsOf } from "../../core/json-comments.ts";
 import { type NewContent, replaceFiles } from "../../core/replace-files.ts";
 import { acceptableReasons, comparedWith, knownFileOf } from "../../report/known.ts";
@@ -17,7 +18,7 @@ import { isUnchanged } from "../../report/reporters/selection-lines.ts";
 import { updatedKnown } from "../../report/updated-known.ts";
 import { withSetting } from "../../target-file/edit-setting.ts";
 import { knownFiles, knownPathsOf } from "../failures/known-reports.ts";
-import { decoded, knownIn } from "../reports/report-file.ts";
+import { knownIn } from "../reports/report-file.ts";
 import { shownPath } from "../reports/shown-path.ts";
 import { type FoundTarget, targetOfReport } from "../target/target-of-report.ts";
 import { KNOWN_FILE, KNOWN_KEY_COMMENT } from "./known-failure.ts";
@@ -37,7 +38,7 @@ export async function acceptAll(
   const reports = (await Promise.all(paths.map(openReportsAt))).flat();
   if (reports.every(isUnchanged)) return ["--since selected no route in that run, so nothing was saved"];
   const { path, further, keyless } = output === undefined ? await placeFor(reports) : { path: output, further: [] };
-  const oldText = existsSync(path) ? decoded(await readFile(path)) : undefined;
+  const oldText = existsSync(path) ? unicodeText(await readFile(path)) : undefined;
   const saved = oldText === undefined ? undefined : knownIn(path, oldText);
   if (saved && "verdict" in saved && output !== undefined)
     throw new Failure("usage", `--output: found the report ${path}, expected a known.json`);

@@ -1,12 +1,14 @@
 /** Reads the load.json of `--baseline`. */
+
 import { readFile, realpath, stat } from "node:fs/promises";
 import { join } from "node:path";
 import { Failure, messageOf } from "../../core/fail.ts";
+import { unicodeText } from "../../core/file-encodings.ts";
 import { comparedLoad } from "../../load/baseline/compared-load.ts";
 import type { Baseline } from "../../load/report/load-baseline.ts";
 import type { LoadReport } from "../../load/report/load-report.ts";
 import { parsedLoad } from "../../load/report/read-load.ts";
-import { decoded, REPORT_BYTES_MAX } from "../reports/report-file.ts";
+import { REPORT_BYTES_MAX } from "../reports/report-file.ts";
 import { writeReportFiles } from "../reports/report-files.ts";
 import { shownPath } from "../reports/shown-path.ts";
 
@@ -32,7 +34,7 @@ async function fileAt(given: string): Promise<{ readonly path: string; readonly 
   try {
     const path = (await stat(given)).isDirectory() ? join(given, "load.json") : given;
     const facts = await stat(path);
-    if (facts.isFile() && facts.size <= REPORT_BYTES_MAX) return { path, text: decoded(await readFile(path)) };
+    if (facts.isFile() && facts.size <= REPORT_BYTES_MAX) return { path, text: unicodeText(await readFile(path)) };
   } catch (error) {
     throw mistake(given, `the file cannot be read (${messageOf(error)})`);
   }

@@ -101,18 +101,12 @@ export function violationIn({ invariants }: Report, path: string, id: string): R
 async function textOf(path: string): Promise<string> {
   try {
     const { size } = await stat(path);
-    if (size <= REPORT_BYTES_MAX) return decoded(await readFile(path));
+    // Windows PowerShell writes UTF-16 for `--json > known.json`.
+    if (size <= REPORT_BYTES_MAX) return unicodeText(await readFile(path));
   } catch (error) {
     throw new Failure("usage", `${path}: the report cannot be read (${messageOf(error)})`, { cause: error });
   }
   throw notAReport(path, `found more than ${REPORT_BYTES_MAX} bytes`);
-}
-
-/**
- * Decodes UTF-8 or UTF-16, and drops the byte order mark. Windows PowerShell writes UTF-16 for `--json > known.json`.
- */
-export function decoded(bytes: Buffer): string {
-  return unicodeText(bytes);
 }
 
 function jsonIn(path: string, text: string): unknown {
