@@ -166,3 +166,8 @@ test("a removed write also selects the routes that use its table, and a changed 
   expect(selectedAfter(own, { "app.js": [insert, ""] })).toBe("join pay refund");
   expect(selectedAfter(own, { "app.js": ["values (1)", "values (2)"] })).toBe("join");
 });
+
+test("a changed query whose tables are unknown selects all routes", () => {
+  const own = { ...project, files: { ...files, "queries/lock.sql": "select pg_advisory_xact_lock($1)" } };
+  expect(selectedAfter(own, { "queries/lock.sql": ["pg_", "pg_try_"] })).toBe("all");
+});

@@ -6,15 +6,17 @@
 import { grouped } from "../../core/grouped.ts";
 import { onceFor } from "../../core/once-for.ts";
 import type { RouteGroup, RouteTrial } from "../../model/run/route-group.ts";
-import { type Changes, differencesBetween } from "../../model/run/state-changes.ts";
+import { type Changes, differencesBetween, type StateDifference } from "../../model/run/state-changes.ts";
 import { isSameDisturbance, isSameTrial, type TrialId, trialIdOf } from "../../model/run/trial-id.ts";
 import { placeOfWrong } from "../../model/run/wrong-place.ts";
 import { isWrong } from "./assessment.ts";
 import { hasAll, isWithin } from "./compared-marks.ts";
 import { assessmentsOf } from "./counted-trials.ts";
+import { isExtraRow } from "./differences.ts";
 import { allMarksOf, type Mark, marksOf } from "./harm-marks.ts";
 import { writesOfRepeat, writesOnce } from "./right-ends.ts";
 import { bookingsIn } from "./roles/bookings.ts";
+import { routeJudge } from "./route-judge.ts";
 import { effectsOfRepeat } from "./unanswered-repeat.ts";
 import { wrongPlacesOf } from "./wrong-places.ts";
 
@@ -49,7 +51,7 @@ export const outcomesOf = onceFor((group: RouteGroup): readonly Outcome[] =>
     const labels = [...wrong, ...(response?.level === "question" ? [`response: ${response.kind}`] : [])];
     const ofLabels = labels.map((name) => ({ place: placeOfWrong(name), name, size: 1 }));
     // No baseline judges a trial with a bound, so its harm is what it books.
-    const booked = bookingHarmOf(group, bound ? changes : []);
+    const booked = bound ? bookingHarmOf(group, changes) : { marks: [], allMarks: [] };
     const all = differences.map(({ difference }) => difference);
     const counted = differences.flatMap(({ level, difference }) => (level === "note" ? [] : difference));
     const marks = [...ofLabels, ...booked.marks, ...marksOf(group, counted)];
@@ -72,12 +74,14 @@ export function repeatHarmOf(group: RouteGroup): Harm {
   return { group, marks: marksOf(group, effectsOfRepeat(group)), allMarks: allMarksOf(group, writesOfRepeat(group)) };
 }
 
-/** The harm if these changes occur once too often, or get lost: their calls and booked amounts. */
+/** The harm if these changes occur once too often, or get lost: their calls, booked amounts, and new rows but logs. */
 export function bookingHarmOf(group: RouteGroup, changes: Changes): Harm {
   const [all, bookings] = [differencesBetween(changes, [], group.facts.varying), bookingsIn(group, changes)];
-  const booked = all.filter((one) =>
-    bookings.some(({ place, column }) => place === one.change.place && column === one.column),
-  );
+  const records = routeJudge.recordsOf(group);
+  const isBooked = (one: StateDifference): boolean =>
+    bookings.some(({ place, column }) => place === one.change.place && column === one.column);
+  const isRow = (one: StateDifference): boolean => isExtraRow(one) && !records.includes(one.change.place);
+  const booked = all.filter((one) => isBooked(one) || isRow(one));
   return { group, marks: marksOf(group, booked), allMarks: allMarksOf(group, all) };
 }
 

@@ -26,7 +26,7 @@ const IS_SQL = /^\s*(create|alter|drop|insert|update|delete|truncate|do|set|sele
  */
 const ON_TABLES =
   /^((create|alter|drop)\s+(unlogged\s+)?table|(create|drop)\s+(unique\s+|or\s+replace\s+)?(index|trigger)|insert|update|delete|truncate)\b/i;
-/** Such a statement may take a guard away, such as a unique index. Only the races of a whole run show that. */
+/** Such a statement, like one that is removed, may take a guard away. Only the races of a whole run show that. */
 const REMOVES = /(?<![a-z])(drop|remove|replace|disable)/i;
 const HARMLESS = /^(begin|commit|start\s+transaction)\s*;?$|^comment\s+on\b/i;
 
@@ -73,7 +73,9 @@ export function concernOfMigration(file: string, evidence: Evidence): Concern {
   const open = touched.flatMap(({ statement, tables, isPartial }) =>
     isPartial || tables.length === 0 ? statement : [],
   );
-  const removal = open.find((statement) => REMOVES.test(statement));
+  const now = changedStatements("", evidence.code.changes.textOf(file) ?? "");
+  const isGone = (statement: string): boolean => file.endsWith(".sql") && !now?.includes(statement);
+  const removal = open.find((statement) => REMOVES.test(statement) || isGone(statement));
   const unclear = removal ?? open[0];
   const tables = [...new Set(touched.flatMap((one) => one.tables))];
   const shown = unclear && unclear.length > SHOWN_LENGTH ? `${unclear.slice(0, SHOWN_LENGTH)}…` : unclear;
