@@ -91,7 +91,7 @@ export async function casesIn(folder: string, main: string): Promise<readonly Ca
     {
       name: "init",
       args: [...init, ...body, "--yes"],
-      moments: [at("checking how", 1_000)],
+      moments: [at("trying the requests", 1_000)],
       prepare: () => writeFile(join(folder, "package.json"), "{}"),
     },
     { name: "zoo", args: ["zoo", "--quick", "--target", "check-then-act"], moments: [at("", 12_000)] },

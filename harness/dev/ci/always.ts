@@ -59,7 +59,7 @@ const DATA_OF_USERS: Choice = {
   "api/index.integration": ["allowHost"],
   "init/safety.integration": ["are not sent"],
   "init/sources.long": ["nothing is sent before"],
-  "init/templates/traffic.integration": ["never sent to"],
+  "init/journeys/traffic.integration": ["never sent to"],
   "journeys/record/suite/database/suite-role.integration": ALL,
   "journeys/record/suite/suite.integration": ["nothing of the user's"],
   "operations/run/remote/first-requests.integration": ["gets no request"],
