@@ -53,7 +53,12 @@ export const outcomesOf = onceFor((group: RouteGroup): readonly Outcome[] =>
     // No baseline judges a trial with a bound, so its harm is what it books.
     const booked = bound ? bookingHarmOf(group, changes) : { marks: [], allMarks: [] };
     const all = differences.map(({ difference }) => difference);
-    const counted = differences.flatMap(({ level, difference }) => (level === "note" ? [] : difference));
+    // Beside a failure, another value in a stored response or a log only reflects that failure.
+    const copies = wrong.length > 0 ? routeJudge.recordsOf(group) : [];
+    const isCopy = ({ side, change }: StateDifference): boolean => side === "other" && copies.includes(change.place);
+    const counted = differences.flatMap(({ level, difference }) =>
+      level === "failure" || (level === "question" && !isCopy(difference)) ? difference : [],
+    );
     const marks = [...ofLabels, ...booked.marks, ...marksOf(group, counted)];
     const allMarks = [...ofLabels, ...booked.allMarks, ...allMarksOf(group, all)];
     return { group, trial, id: trialIdOf(group.name, identity, start), wrong, marks, allMarks };
@@ -116,9 +121,16 @@ function needsLess({ trial }: Outcome, other: Outcome): boolean {
   return trial.fault !== undefined && trial.end.responses.length === 1 && other.trial.end.responses.length > 1;
 }
 
-/** Whether `now` is a fault at a statement that the base lacks, and `before` is one of the base's that can replace it. */
+/**
+ * Whether `now` is a fault at a statement that the base lacks, and `before` is one of the base's that can replace it.
+ * The same holds for a used key with an added field, if the base compares no field at all.
+ */
 function standsIn(before: Outcome, { id, group }: Outcome): boolean {
   const isAlike = (["start", "family"] as const).every((field) => before.id[field] === id[field]);
+  if (isAlike && id.family === "other-payload")
+    return [...assessmentsOf(before.group)].every(
+      ([{ end }, one]) => end.identity?.family !== id.family || isWrong(one),
+    );
   if (!isAlike || !AT_STATEMENT.test(id.name) || [id, before.id].some(({ name }) => AT_CALL.test(name))) return false;
   // Equal statements are numbered, so if the branch has more of them, each one may be the added one.
   const countIn = ({ name, trials }: RouteGroup): number =>
