@@ -18,6 +18,7 @@ const FEES = {
   commitsApart: `(await pool.query("${CLAIM}", [key])).rowCount && pool.query("insert into fees values ($1, 7)", [key])`,
   checksFirst: `(await pool.query("select from fees where key = $1", [key])).rowCount || pool.query("insert into fees values ($1, 7)", [key])`,
   remembers: `(globalThis.seen ??= new Set()).size === seen.add(key).size || pool.query("insert into fees values ($1, 7)", [key])`,
+  losesUpdate: `pool.query("with claim as (${CLAIM} returning key) update totals set amount = $2 from claim", [key, (await pool.query("select amount from totals")).rows[0].amount + 7])`,
   writesNothing: "null",
   hangsOnRepeat: `(await pool.query("${CLAIM}", [key])).rowCount || new Promise(() => {})`,
 };
@@ -30,7 +31,7 @@ const routes = {
   "POST /tips": (key) => pool.query("insert into tips values ($1, 5) on conflict do nothing", [key]),
   "POST /fees": async (key) => ${fees},
 };
-pool.query("create table if not exists tips (key text unique, amount int); create table if not exists fees (like tips); create table if not exists claims (key text unique)").then(() =>
+pool.query("create table if not exists tips (key text unique, amount int); create table if not exists fees (like tips); create table if not exists claims (key text unique); create table if not exists totals (id int primary key, amount int); insert into totals values (1, 100) on conflict do nothing").then(() =>
   require("node:http").createServer(async ({ method, url, headers }, response) => {
     const status = await (async () => routes[method + " " + url](headers["idempotency-key"]))().then(() => 200, () => 503);
     response.writeHead(status, { "content-type": "application/json" }).end("{}");
@@ -176,6 +177,14 @@ test.each(["commitsApart", "checksFirst"] as const)(
     }
   },
 );
+
+test("the first pass finds a lost update behind a key", async () => {
+  const { changeLockFile, run, summary } = await repository("losesUpdate");
+  changeLockFile();
+  const { code, stdout } = await run("--only", "race");
+  expect(code, stdout).toBe(1);
+  expect(summary().since).toMatchObject({ changed: [{ route: "POST /fees", reasons: ["it fails the first pass"] }] });
+});
 
 test("merge accepts shards whose first passes have selected different routes", async () => {
   const { changeLockFile, run, command, summary } = await repository("commitsApart");

@@ -15,7 +15,7 @@ test("a reopened list forgets all finished and begun work, also that of earlier 
   expect([list.done.size, list.finishedEarlier.size, list.workOn(DEADLOCKS).by]).toEqual([0, 0, undefined]);
 });
 
-test("a first pass needs the repeat and two openings, also after their trials were discarded", () => {
+test("a first pass needs the repeat and three openings, also after their trials were discarded", () => {
   const list = new RouteList();
   const needed = () => PHASES.flatMap((one) => (list.needs(one) ? one.title : []));
   for (const title of ["held duplicates", "errors", "races with other requests"]) list.openings.add(phaseNamed(title));
@@ -25,9 +25,9 @@ test("a first pass needs the repeat and two openings, also after their trials we
   list.done.add("repeats");
   list.openings.delete(ERRORS);
   list.opened.add(ERRORS);
-  expect(needed()).toEqual(["held duplicates"]);
+  expect(needed()).toEqual(["held duplicates", "races with other requests"]);
   list.undo([]);
-  expect(needed()).toEqual(["held duplicates", "errors"]);
+  expect(needed()).toEqual(["held duplicates", "races with other requests", "errors"]);
 });
 
 test("an environment releases only the phases that it has begun", () => {

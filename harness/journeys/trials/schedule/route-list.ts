@@ -15,8 +15,11 @@ const BASELINE_WEIGHT = 10;
 /** One measurement counts as at most this many times what was expected. */
 export const SLOWER_MAX = 3;
 
-/** The first pass plays the likeliest trials of these columns: a paused duplicate, and an error after each commit. */
-export const FIRST_PASS: readonly SituationId[] = ["at-once", "errors"];
+/**
+ * The first pass plays the likeliest trials of these columns: a paused duplicate, an error after each commit, and a race
+ * for each contested column. A key stops a duplicate, so only that race shows a lost update.
+ */
+export const FIRST_PASS: readonly SituationId[] = ["at-once", "errors", "races"];
 
 /** Which trials a route gets. Only a route that `--since` has not selected gets fewer than all. */
 export type Depth = "repeat" | "first-pass" | "all";
