@@ -1,7 +1,6 @@
 /** Compares the marks of two harms. Their runs may have had other test data, and other versions of the service. */
 import { grouped } from "../../core/grouped.ts";
 import { FINEST_SECONDS } from "../../model/run/deadline.ts";
-import { isState } from "../../model/run/usual-names.ts";
 import { type Mark, ROUNDING } from "./harm-marks.ts";
 
 type Marks = readonly Mark[];
@@ -72,9 +71,9 @@ function summed(marks: Marks, others: ReadonlyMap<string, Marks>): Marks {
 
 /** Adds which of the request's rows is wrong, and the wrong word, as far as those do not depend on the test's data. */
 function fullNameOf(mark: Mark, others: Marks): string {
-  const { name, column = "", word } = mark;
+  const { name, word } = mark;
   const isSteady =
-    word !== undefined && others.some((one) => one.word && (isState(column) || one.word.expected === word.expected));
+    word !== undefined && others.some((one) => one.word && (word.isState || one.word.expected === word.expected));
   return JSON.stringify([name, tellingCells(mark, others[0]), isSteady ? word.actual : ""]);
 }
 

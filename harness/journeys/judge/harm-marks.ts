@@ -5,7 +5,7 @@ import type { RouteGroup } from "../../model/run/route-group.ts";
 import { isNumeric, type StateChange, type StateDifference } from "../../model/run/state-changes.ts";
 import type { Row } from "../../model/run/store-state.ts";
 import { writesOnce } from "./right-ends.ts";
-import { amountsIn } from "./roles/shown-difference.ts";
+import { amountsIn, isOfState } from "./roles/shown-difference.ts";
 
 /** One wrong row, call, or cell. */
 export interface Mark {
@@ -22,8 +22,8 @@ export interface Mark {
   readonly seconds?: number;
   /** For a new row or a call: its cells, and those of all that one request makes in that place. */
   readonly row?: { readonly cells: Row; readonly among: readonly Row[] };
-  /** For a wrong state or flag: both values. */
-  readonly word?: { readonly actual: string | null; readonly expected: string | null };
+  /** For a wrong word or flag: both values. A test draws no state, so a state is compared in any case. */
+  readonly word?: { readonly actual: string | null; readonly expected: string | null; readonly isState: boolean };
 }
 
 /** Removes the error of binary fractions before a size is rounded up. */
@@ -67,7 +67,9 @@ function marksWith(group: RouteGroup, difference: StateDifference, amounts: read
   if (difference.side !== "other") return [whole, ...amounts.map((one) => ofColumn(one, stepOf(change, one)))];
   const { column, actual, expected } = difference;
   const mark = ofColumn(column, distance(actual, expected), secondsLate(difference));
-  return [[actual, expected].every(isWord) ? { ...mark, word: { actual, expected } } : mark];
+  return [
+    [actual, expected].every(isWord) ? { ...mark, word: { actual, expected, isState: isOfState(difference) } } : mark,
+  ];
 }
 
 /** Ids, times, and long texts are masked, and stand in brackets. */
