@@ -12,7 +12,9 @@ const HEAD_BYTES = 4096;
 /** How the files of every release begin. A killed process may have left only the first bytes of a line. */
 const BEGINNINGS: Readonly<Record<string, (head: string) => boolean>> = {
   ".json": (head) => /^\{\s*"format":\s*\d+,/.test(head),
-  ".ndjson": (head) => /^\{"type":"(client-)?run"/.test(head) || '{"type":"run"'.startsWith(head),
+  // A run that starts no service has no event `run`.
+  ".ndjson": (head) =>
+    /^\{"type":"((client-)?run"|(selected|ended)","at":)/.test(head) || '{"type":"run"'.startsWith(head),
   ".html": (head) => /· Idemproof<\/title>|<p>Idemproof could not|^<!doctype html>\s*$/.test(head),
   ".xml": (head) => head.includes('<testsuites name="idemproof '),
   // The name of a script has the id of its failure, so no other file has that name.

@@ -103,6 +103,14 @@ test.each(["junit.xml", "report.md", "report.html", "summary.json", "report.json
   },
 );
 
+test.each(["selected", "ended"])("the history of a run that began with `%s` is replaced", async (type) => {
+  const path = place(type);
+  await mkdir(path);
+  await writeFile(join(path, "history.ndjson"), `${JSON.stringify({ type, at: 0 })}\n`);
+  await emptyOf(path, RUN_FILES);
+  expect(await readdir(path)).toEqual([]);
+});
+
 test("the user's own file with the name of the claim file stays as it is", async () => {
   await mkdir(place("novel"));
   await writeFile(join(place("novel"), "writing"), "Chapter 1\n");
