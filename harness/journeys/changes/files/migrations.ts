@@ -73,9 +73,8 @@ export function concernOfMigration(file: string, evidence: Evidence): Concern {
   const open = touched.flatMap(({ statement, tables, isPartial }) =>
     isPartial || tables.length === 0 ? statement : [],
   );
-  const now = changedStatements("", evidence.code.changes.textOf(file) ?? "");
-  const isGone = (statement: string): boolean => file.endsWith(".sql") && !now?.includes(statement);
-  const removal = open.find((statement) => REMOVES.test(statement) || isGone(statement));
+  const gone = goneAmong(open, file, evidence.code);
+  const removal = open.find((statement) => REMOVES.test(statement) || gone.includes(statement));
   const unclear = removal ?? open[0];
   const tables = [...new Set(touched.flatMap((one) => one.tables))];
   const shown = unclear && unclear.length > SHOWN_LENGTH ? `${unclear.slice(0, SHOWN_LENGTH)}…` : unclear;
@@ -86,6 +85,13 @@ export function concernOfMigration(file: string, evidence: Evidence): Concern {
     ...concernOfTables({ change: file, tie }, tables, evidence),
     ...(shown !== undefined && { firstPass: unknown }),
   };
+}
+
+/** The statements that a file of SQL no longer has. */
+function goneAmong(statements: readonly string[], file: string, { changes }: ProjectCode): readonly string[] {
+  if (statements.length === 0 || !file.endsWith(".sql")) return [];
+  const now = changedStatements("", changes.textOf(file) ?? "");
+  return statements.filter((one) => !now?.includes(one));
 }
 
 function touchedBy(file: string, code: ProjectCode, tables: readonly string[]): Touched | undefined {
