@@ -44,7 +44,7 @@ export interface RouteWatch {
   /** Reports a confirmed failure. `tookMs` is the time that its last play has taken, if known. */
   fail(group: RouteGroup, tookMs?: number): void;
   /** Whether this failure may be new: the known failures lack it. Needs `--against`, or only known ones so far. */
-  isUnknown?(route: string, trial: TrialIdentity, wrong: readonly string[]): boolean;
+  isUnknown?(route: string, trial: TrialIdentity & { columns?: string[] }, wrong: readonly string[]): boolean;
   /** Whether a reported failure of this route is missing from the known failures. */
   hasNewFailure?(route: string): boolean;
 }

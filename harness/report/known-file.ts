@@ -21,12 +21,14 @@ const knownFile = z.strictObject({
       harm: z.string().optional(),
       cause: z.string().optional(),
       /**
-       * For a journey's route. If `trials` is set, these four fields identify the failure, and `place` and `harm` only
+       * For a journey's route. If `trials` is set, these five fields identify the failure, and `place` and `harm` only
        * describe its worst part.
        */
       family: z.enum(TRIAL_FAMILIES).optional(),
       trials: names.optional(),
       wrong: names.optional(),
+      /** If absent, the entry covers every column of the tables in `wrong`. */
+      columns: names.optional(),
       mayVary: names.optional(),
       /**
        * For a promise that a journey's route breaks: how the response differs. If absent, the entry covers any

@@ -97,6 +97,8 @@ function unexplainedCount(files: readonly KnownFile[], { route, failed }: RouteT
 function applied(files: readonly KnownFile[], { route, from, to }: Rename): readonly KnownFile[] {
   const ofPlace = (place: string): string => (place === from ? to : place);
   const ofWrong = (wrong: string): string => (placeOfWrong(wrong) === from ? to + wrong.slice(from.length) : wrong);
+  const ofColumn = (column: string): string =>
+    column.startsWith(`${from}.`) ? to + column.slice(from.length) : column;
   const ofTrial = (name: string): string => inTrial(name, from, to);
   return files.map((file) => {
     const [tried, saved] = [file.tried[route], file.routes[route]];
@@ -108,6 +110,7 @@ function applied(files: readonly KnownFile[], { route, from, to }: Rename): read
               ...one,
               ...(one.place && { place: ofPlace(one.place) }),
               ...(one.mayVary && { mayVary: one.mayVary.map(ofPlace) }),
+              ...(one.columns && { columns: one.columns.map(ofColumn) }),
               trials: one.trials.map(ofTrial),
               wrong: one.wrong?.map(ofWrong),
             }

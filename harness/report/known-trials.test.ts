@@ -1,10 +1,17 @@
 import { expect, test } from "vitest";
 import { type RouteSketch, reportOfRoutes } from "../dev/testing/route-sketch.ts";
-import { row } from "../dev/testing/trial-sketch.ts";
-import { RACE_AT_LIMIT, RACE_IN_ROUTE, raceWith, type TrialIdentity } from "../model/run/trial-identity.ts";
+import { FAULT, row, set } from "../dev/testing/trial-sketch.ts";
+import {
+  AFTER_ALL_WORK,
+  RACE_AT_LIMIT,
+  RACE_IN_ROUTE,
+  raceWith,
+  type TrialIdentity,
+} from "../model/run/trial-identity.ts";
 import { missedGap, RATE_LIMITED } from "../model/run/trial-situation.ts";
 import { comparedWith, knownFileOf } from "./known.ts";
 import { type KnownFile, knownFileSchema, knownFileText } from "./known-file.ts";
+import { factLines } from "./reporters/failures/advice-lines.ts";
 import { knownLines } from "./reporters/failures/known-text.ts";
 import { toldCauses } from "./reporters/failures/told-causes.ts";
 import { htmlReport } from "./reporters/html/report-page.tsx";
@@ -84,6 +91,68 @@ test("a trial that looked like a failure beside it is accepted without a second 
   const then = [played(ERROR), { ...played(KILL), end: { identity: KILL, isUnconfirmed: true } } as const];
   expect(fileOf(then).failures).toMatchObject([{ trials: [KILL.name, ERROR.name], wrong: ["orders: extra"] }]);
   expect(compared(then, [played(KILL)]).result).toBe("pass");
+});
+
+const READ = { family: "fault", name: "an error at a read of authors" } as const;
+const MIDWAY = "after 1 of 2 commits and calls";
+
+function faulted(identity: TrialIdentity, circumstance: string, end: RouteSketch["end"] = {}): RouteSketch {
+  return { ...played(identity), statuses: [500, 201], trial: FAULT, end: { identity, circumstance, ...end } };
+}
+
+test("a fault after all the work is a failure of its own, and each failure saves only its own trials", () => {
+  const routes = [
+    faulted(ERROR, MIDWAY),
+    faulted(READ, AFTER_ALL_WORK),
+    faulted(KILL, MIDWAY, { isUnconfirmed: true }),
+  ];
+  const { failures } = fileOf(routes);
+  const trialsOf = (id: string) => failures.flatMap(({ finding, trials }) => (finding === id ? trials : []));
+  const causes = toldCauses(reportOfRoutes(routes));
+  expect(causes.map(({ id }) => trialsOf(id))).toEqual([[KILL.name, ERROR.name], [READ.name]]);
+  expect(causes.flatMap(factLines).join()).not.toContain("played only once");
+});
+
+test("an unconfirmed trial that no failure explains is printed with the failure that saves it", () => {
+  const routes = [faulted(ERROR, MIDWAY), faulted(READ, AFTER_ALL_WORK, { isUnconfirmed: true })];
+  expect(fileOf(routes).failures).toMatchObject([{ trials: [READ.name, ERROR.name] }]);
+  expect(toldCauses(reportOfRoutes(routes)).flatMap(factLines)).toContainEqual([
+    "note",
+    `Also wrong, but played only once: ${READ.name} (orders: extra)`,
+  ]);
+});
+
+/** A clean request moves two amounts of a wallet. This trial moves those that are `doubled` twice. */
+function moving(doubled: readonly string[], identity: TrialIdentity = ERROR, table = "wallets"): RouteSketch {
+  const changeOf = (twice: readonly string[]) => ({
+    ...set("balance", "100", "", table),
+    was: { balance: "100", credit: "100" },
+    cells: Object.fromEntries(["balance", "credit"].map((one) => [one, twice.includes(one) ? "200" : "150"])),
+  });
+  return { ...played(identity), changes: { once: [changeOf([])], actual: [changeOf(doubled)] } };
+}
+
+test.each<[string, RouteSketch, string]>([
+  ["the same column", moving(["balance"]), "pass"],
+  ["the same column of a renamed table", moving(["balance"], ERROR, "purses"), "pass"],
+  ["a further column", moving(["balance", "credit"]), "fail"],
+  ["another column", moving(["credit"]), "fail"],
+  ["a further column in a trial that never ran", moving(["balance", "credit"], KILL), "fail"],
+])("a known failure that now harms %s is a %s", (_, now, result) => {
+  expect(compared([moving(["balance"])], [now]).result).toBe(result);
+});
+
+test("a race of two requests may harm the columns of either, but no more of them", () => {
+  const resultWith = (...columns: string[]) =>
+    compared([moving(["balance"], RACE_IN_ROUTE)], [moving(columns, RACE_IN_ROUTE)]).result;
+  expect([resultWith("credit"), resultWith("balance", "credit")]).toEqual(["pass", "fail"]);
+});
+
+test("an entry without columns accepts each column of its table, until it is saved again", () => {
+  const saved = fileOf([moving(["balance"])]);
+  const file = { ...saved, failures: saved.failures.map(({ columns: _, ...one }) => one) };
+  expect(comparedWith(reportOfRoutes([moving(["balance", "credit"])]), [file]).result).toBe("pass");
+  expect(updatedKnown(file, [reportOfRoutes([moving(["balance"])])]).file.failures).toEqual(saved.failures);
 });
 
 test("a failure is fixed only if one of its trials was played", () => {

@@ -11,6 +11,7 @@ import type { Report } from "./report.ts";
 import type { ReportedTrial } from "./reported-route.ts";
 import type { ToldCause } from "./reporters/failures/told-causes.ts";
 import { isSameRace, RACES } from "./same-race.ts";
+import { singlePlaysIn } from "./single-plays.ts";
 
 /**
  * The names of two trials that can be the same race. Two plain requests exceed a limit if their amounts are large
@@ -37,9 +38,11 @@ export function unknownIn(trial: PlayedTrial, files: readonly KnownFile[]): read
   const covering = wasTried(trial, files) ? own : [...own, ...ofRoute.filter((one) => one.family === family)];
   // A trial that used a breakpoint both then and now is deterministic, so `mayVary` does not apply.
   const isHeld = trial.mayVary === undefined && own.some(({ mayVary }) => mayVary === undefined);
-  const unknown = wrong.filter(
-    (one) => !covering.some((entry) => (isHeld ? entry.wrong?.includes(one) : covers(entry, one))),
-  );
+  const unknown = wrong.filter((one) => {
+    const ofLabel = covering.filter((entry) => (isHeld ? entry.wrong?.includes(one) : covers(entry, one)));
+    const coversAny = ofLabel.some(({ columns, mayVary }) => columns === undefined || (mayVary && !isHeld));
+    return ofLabel.length === 0 || (!coversAny && hasNewColumn(trial, placeOfWrong(one), ofLabel));
+  });
   // A race of two routes can be reported under either route, with different harm. For example, if an order is paid by
   // wallet and by card at once, one route reports an extra debit and the other an extra charge. So if the known failure
   // was saved under the other route, different harm can still count as known.
@@ -48,6 +51,17 @@ export function unknownIn(trial: PlayedTrial, files: readonly KnownFile[]): read
   return isOfPartner && !hasAllKnownHarm
     ? unknown.filter((one) => isNewTable(placeOfWrong(one), trial, files))
     : unknown;
+}
+
+/** Whether the trial harms a column of `place` that these entries lack. In a burst, chance decides the columns. */
+function hasNewColumn(trial: PlayedTrial, place: string, entries: readonly KnownFailure[]): boolean {
+  const ofPlace = ({ columns = [] }: Pick<KnownFailure, "columns">) =>
+    columns.filter((one) => one.startsWith(`${place}.`));
+  const [now, known] = [ofPlace(trial), entries.map(ofPlace)];
+  if (trial.mayVary || now.every((column) => known.flat().includes(column))) return false;
+  // Either request of a race may lose its own columns, and a quick run stops at the first that does.
+  const hasTwoSides = trial.family === "route-race" || trial.family === "pair-race";
+  return !hasTwoSides || known.some((columns) => columns.every((column) => now.includes(column)));
 }
 
 /**
@@ -85,22 +99,18 @@ export function sidesOf(entry: KnownFailure): readonly KnownFailure[] {
   ];
 }
 
-/** Builds a known-failure entry for each failed trial, and for each unconfirmed wrong trial of the same family. */
-export function trialFailuresIn(
-  { invariants, routes = [] }: Report,
-  causes: readonly ToldCause[] = [],
-): readonly KnownFailure[] {
-  const violations = invariants.flatMap((one) =>
+/** Builds a known-failure entry for each failed trial, and for each unconfirmed wrong trial that belongs to it. */
+export function trialFailuresIn(report: Report, causes: readonly ToldCause[] = []): readonly KnownFailure[] {
+  const singlePlays = singlePlaysIn(report);
+  const violations = report.invariants.flatMap((one) =>
     one.verdict === "fail" && one.level === "must" ? one.violations : [],
   );
   return violations.flatMap(({ id, invariant, scenario, harm, route }) => {
     if (!route?.identity?.wrong) return [];
     const { identity, disturbance: cause, name: operation } = route;
-    const others = (routes.find((one) => one.route === operation)?.trials ?? []).filter(
-      ({ family, wrong }) => family === identity.family && wrong,
-    );
+    const others = singlePlays.flatMap(({ trial, owner }) => (owner.id === id ? trial : []));
     const finding = causes.find((one) => [one.lead, ...one.others].some((member) => member.id === id))?.id;
-    return [identity, ...others].map(({ family, name, wrong = [], mayVary }, index) => ({
+    return [identity, ...others].map(({ family, name, wrong = [], columns, mayVary }, index) => ({
       invariant,
       operation,
       ...(index === 0 && { place: route.places[0], harm }),
@@ -108,6 +118,7 @@ export function trialFailuresIn(
       family,
       trials: [name],
       wrong,
+      ...(columns && { columns }),
       ...(mayVary && { mayVary }),
       scenarios: [scenario],
       ...(finding && { finding }),

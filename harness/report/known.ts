@@ -108,12 +108,14 @@ export function knownFileOf(files: readonly (Report | KnownFile)[]): KnownFile {
     sorted(all.flatMap((one) => namesOf(one) ?? []));
   const alike = grouped(
     all.flatMap(({ failures }) => failures),
-    ({ invariant, operation, harm, cause, place, family, wrong, mayVary, trials, differs }) =>
+    ({ invariant, operation, harm, cause, place, family, wrong, columns, mayVary, trials, differs, finding }) =>
       JSON.stringify([
         invariant,
         operation,
         ...(trials ? [family, wrong, mayVary] : [harm, cause, place]),
         ...(differs ? [differs] : []),
+        // Two findings may do the same harm, and each is accepted and fixed by itself.
+        ...(columns ? [columns, finding] : []),
       ]),
   );
   const covered = union(({ routes }) => Object.keys(routes)).map((route) => {

@@ -14,6 +14,8 @@ const reportedTrial = z.strictObject({
   hasDuplicate: z.literal(true).optional().describe("A duplicate arrives while its fault is held back"),
   partner: z.string().optional().describe("The other route of a race"),
   wrong: z.array(z.string()).optional().describe("All that ends wrong, such as `orders: extra`"),
+  columns: z.array(z.string()).optional().describe("The columns among that. Left out if not recorded"),
+  circumstance: z.string().optional().describe("With `wrong`: if it differs within a family, the defects may differ"),
   mayVary: z.array(z.string()).optional().describe("For a burst: the places that may also end wrong by chance"),
 });
 
@@ -181,7 +183,11 @@ export function routeHeadline({ name, problem }: FailedRoute): string {
 /** Such as `POST /orders with a repeat (orders: extra)`. */
 export function failedTrialText(route: FailedRoute): string {
   const { name, identity } = route;
-  return identity?.wrong ? `${name} with ${identity.name} (${identity.wrong.join(", ")})` : routeHeadline(route);
+  return identity?.wrong ? `${name} with ${wrongTrialText(identity)}` : routeHeadline(route);
+}
+
+export function wrongTrialText({ name, wrong = [] }: ReportedTrial): string {
+  return `${name} (${wrong.join(", ")})`;
 }
 
 /**

@@ -104,7 +104,8 @@ function succeedsOnRoute(now: KnownFailure, then: KnownFailure): boolean {
 }
 
 function includes(whole: KnownFailure, part: KnownFailure): boolean {
-  const hasAll = (field: "trials" | "wrong" | "scenarios") =>
+  const hasAll = (field: "trials" | "wrong" | "columns" | "scenarios") =>
     (part[field] ?? []).every((one) => whole[field]?.includes(one));
-  return succeeds(part, whole) && hasAll("trials") && hasAll("wrong") && hasAll("scenarios");
+  const hasHarm = hasAll("wrong") && (whole.columns === undefined || hasAll("columns"));
+  return succeeds(part, whole) && hasAll("trials") && hasHarm && hasAll("scenarios");
 }

@@ -7,7 +7,7 @@ import type { Assessment } from "../judge/assessment.ts";
 import { assessmentsOf } from "../judge/counted-trials.ts";
 import { writesOnce } from "../judge/right-ends.ts";
 import { undecidedIn } from "../judge/scorecard.ts";
-import { wrongPlacesOf } from "../judge/wrong-places.ts";
+import { wrongColumnsOf, wrongPlacesOf } from "../judge/wrong-places.ts";
 
 export function reportedTrialsOf(group: RouteGroup): ReportedTrial[] {
   return [...assessmentsOf(group)].flatMap(
@@ -34,7 +34,7 @@ export function tablesWrittenBy({ trials }: RouteGroup): string[] {
 
 /** Returns the trial's stable name and what it got wrong. Undefined if the name was not recorded. */
 export function wrongTrialOf(group: RouteGroup, trial: RouteTrial, assessment: Assessment): ReportedTrial | undefined {
-  const { identity } = trial.end;
+  const { identity, circumstance } = trial.end;
   const wrong = wrongPlacesOf(assessment);
   if (identity === undefined || wrong.length === 0) return identity;
   // Uncontrolled concurrent requests interleave differently each time,
@@ -43,6 +43,8 @@ export function wrongTrialOf(group: RouteGroup, trial: RouteTrial, assessment: A
   return {
     ...identity,
     wrong,
+    columns: wrongColumnsOf(assessment),
+    ...(circumstance !== undefined && { circumstance }),
     ...(trial.kind === "at-once" && { mayVary: [...new Set(written)].sort().concat(RESPONSE) }),
   };
 }

@@ -2,6 +2,7 @@
 
 import { lineText, type Source } from "../../core/source-line.ts";
 import { differenceInWords } from "../../model/run/state-changes.ts";
+import { AFTER_ALL_WORK } from "../../model/run/trial-identity.ts";
 import { isRaceForLimit } from "../../model/run/trial-plan.ts";
 import type { ReportedViolation } from "../../report/report.ts";
 import { followsFromRace } from "../../report/same-race.ts";
@@ -81,6 +82,7 @@ export function haveOneCause(lead: Listed, other: Listed): boolean {
   if (lead.keyUse && other.keyUse && (lead.keyUse.by === "payload") !== (other.keyUse.by === "payload")) return false;
   if (blameOneStep(lead, other)) return true;
   if (ours.disturbance !== theirs.disturbance || (otherRepair && repair?.id !== otherRepair.id)) return false;
+  if (otherRepair === undefined && isAfterAllWork(lead) !== isAfterAllWork(other)) return false;
   if (blameOtherTables(lead, other) && otherRepair?.id === "guard-the-write") return false;
   const [place = ""] = theirs.places;
   // Do not merge an exceeded limit, an expired lease, or a lost idempotency key into an unrelated plain race,
@@ -145,6 +147,10 @@ function needsOnlyItsError(one: Listed, other: Listed): boolean {
     String([violation.harm, wrong.map(differenceInWords)]),
   );
   return one.wrong.length > 0 && ours === theirs;
+}
+
+function isAfterAllWork({ trial }: Listed): boolean {
+  return trial.end.circumstance === AFTER_ALL_WORK;
 }
 
 function innermost([line]: Source = []): string | undefined {

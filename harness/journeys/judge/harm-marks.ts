@@ -53,11 +53,9 @@ function marksWith(group: RouteGroup, difference: StateDifference, amounts: read
   };
   const ofColumn = (column: string, amount: number, seconds = 0): Mark => {
     const [total, step] = [Math.abs(amount), Math.max(0, ...own.map((one) => Math.abs(stepOf(one, column)))) || 1];
-    // A part of a JSON path with a digit is an index or an id, which may differ between runs.
-    const path = column.replaceAll(/\/[^/]*\d[^/]*/g, "/*");
     return {
       ...whole,
-      name: `${whole.name} ${path}${amount < 0 || seconds < 0 ? " down" : ""}`,
+      name: `${whole.name} ${steadyPathOf(column)}${amount < 0 || seconds < 0 ? " down" : ""}`,
       column,
       size: Math.max(1, Math.ceil(total / step - ROUNDING)),
       seconds: Math.abs(seconds),
@@ -70,6 +68,11 @@ function marksWith(group: RouteGroup, difference: StateDifference, amounts: read
   return [
     [actual, expected].every(isWord) ? { ...mark, word: { actual, expected, isState: isOfState(difference) } } : mark,
   ];
+}
+
+/** A part of a JSON path with a digit is an index or an id, which may differ between runs. */
+export function steadyPathOf(column: string): string {
+  return column.replaceAll(/\/[^/]*\d[^/]*/g, "/*");
 }
 
 /** Ids, times, and long texts are masked, and stand in brackets. */

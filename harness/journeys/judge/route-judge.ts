@@ -14,7 +14,7 @@ import { bookingsIn } from "./roles/bookings.ts";
 import { ignoredMarkOf } from "./roles/ignored-mark.ts";
 import { isCounted, roleOf } from "./roles/roles.ts";
 import { compared } from "./violation.ts";
-import { wrongPlacesOf } from "./wrong-places.ts";
+import { wrongColumnsOf, wrongPlacesOf } from "./wrong-places.ts";
 
 /** Matches the path inside a JSON column, so that `orders.data/total` is counted as `orders.data`. */
 const JSON_PATH = /(\.\w+)\/\S*$/;
@@ -55,6 +55,8 @@ export function reviewTrial(group: RouteGroup, trial: RouteTrial): TrialReview {
     sites: [...new Set([...sites, ...kinds])].sort(),
     places: [...new Set(worst.map(({ change }) => change.place))],
     wrong: wrongPlacesOf(assessment),
+    columns: wrongColumnsOf(assessment),
+    circumstance: level === "failure" ? trial.end.circumstance : undefined,
     hasSurplus: worst.some(isSurplus),
     hasOtherValue: level !== "note" && worst.some(({ side, change }) => side === "other" && change.kind === "insert"),
     isFinal: level === "failure" && hasOnlyExtraCalls(assessment, worst),

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import type { TrialReview } from "../../model/run/route-facts.ts";
-import type { TrialFamily } from "../../model/run/trial-identity.ts";
+import { AFTER_ALL_WORK, type TrialFamily } from "../../model/run/trial-identity.ts";
 import { sequenceTrial } from "../plans/route-plans.ts";
 import { Findings } from "./findings.ts";
 
@@ -9,6 +9,30 @@ const named = (family: TrialFamily) => ({
   identity: { family, name: family },
 });
 
+function reviewOf(wrong: string, more: Partial<TrialReview> = {}): TrialReview {
+  const traits = { hasSurplus: true, hasOtherValue: false, isFinal: false, needsRepeat: false };
+  return {
+    level: "failure",
+    wrong: [wrong],
+    sites: [wrong],
+    places: [],
+    sequences: [],
+    nearest: [],
+    ...traits,
+    ...more,
+  };
+}
+
+function afterFailures(family: TrialFamily, ...reviews: TrialReview[]): Findings {
+  const findings = new Findings();
+  for (const [index, review] of reviews.entries()) {
+    const trial = { ...named(family), plan: { ...named(family).plan, words: `trial ${index}` } };
+    findings.add(trial, review);
+    findings.addFailure({ ...trial, ...review, situation: "retry", isSlow: false, stillFails: () => true });
+  }
+  return findings;
+}
+
 test.each<[TrialFamily, string, boolean]>([
   ["fault", "orders: extra", true],
   ["fault", "mails: missing", false],
@@ -16,27 +40,32 @@ test.each<[TrialFamily, string, boolean]>([
 ])(
   "after a repeat has doubled orders, a trial of the family %s with %s follows from it: %s",
   (family, wrong, follows) => {
-    const findings = new Findings();
-    findings.addFailure({
-      ...named("repeat"),
-      situation: "retry",
-      wrong: ["orders: extra"],
-      isSlow: false,
-      stillFails: () => true,
-    });
-    const traits = { hasSurplus: true, hasOtherValue: false, isFinal: false, needsRepeat: false };
-    const review: TrialReview = {
-      level: "failure",
-      wrong: [wrong],
-      sites: [],
-      places: [],
-      sequences: [],
-      nearest: [],
-      ...traits,
-    };
-    expect([findings.followsFromFailure(named(family), review), findings.wouldHang(named(family))]).toEqual([
+    const findings = afterFailures("repeat", reviewOf("orders: extra"));
+    expect([findings.followsFromFailure(named(family), reviewOf(wrong)), findings.wouldHang(named(family))]).toEqual([
       follows,
       false,
     ]);
   },
 );
+
+test("a trial that harms a further column of the same table does not follow from a failed repeat", () => {
+  const inColumns = (...columns: string[]) => reviewOf("wallets: extra", { columns });
+  const findings = afterFailures("repeat", inColumns("wallets.balance"));
+  expect(findings.followsFromFailure(named("fault"), inColumns("wallets.balance"))).toBe(true);
+  expect(findings.followsFromFailure(named("fault"), inColumns("wallets.balance", "wallets.credit"))).toBe(false);
+});
+
+const doubledIn = (circumstance: string) => reviewOf("orders: extra", { circumstance });
+
+test("the same harm is new in another circumstance", () => {
+  const findings = afterFailures("fault", doubledIn("midway"));
+  expect(["midway", AFTER_ALL_WORK].map((one) => findings.has(named("fault"), doubledIn(one)))).toEqual([true, false]);
+});
+
+test("the first fault after all the work is confirmed, however many others have failed", () => {
+  const failures = ["1", "2", "3"].map(doubledIn);
+  const hasEnough = (circumstance: string, ...more: TrialReview[]) =>
+    afterFailures("fault", ...failures, ...more).hasEnoughLike(named("fault"), doubledIn(circumstance));
+  expect([hasEnough("4"), hasEnough(AFTER_ALL_WORK)]).toEqual([true, false]);
+  expect(hasEnough(AFTER_ALL_WORK, doubledIn(AFTER_ALL_WORK))).toBe(true);
+});

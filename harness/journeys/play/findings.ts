@@ -5,7 +5,7 @@
 import type { TrialReview } from "../../model/run/route-facts.ts";
 import type { SituationId } from "../../model/run/scorecard.ts";
 import { isSameTrial, trialIdOf } from "../../model/run/trial-id.ts";
-import type { TrialFamily, TrialIdentity } from "../../model/run/trial-identity.ts";
+import { AFTER_ALL_WORK, type TrialFamily, type TrialIdentity } from "../../model/run/trial-identity.ts";
 import type { TrialPlan } from "../../model/run/trial-plan.ts";
 import { membersIn } from "../../model/run/trial-steps.ts";
 
@@ -19,10 +19,11 @@ export interface NamedPlan {
   readonly identity: TrialIdentity;
 }
 
-interface FailedPlan extends NamedPlan {
+/** What a trial left wrong, such as `orders: extra`. */
+type Harm = Pick<TrialReview, "wrong" | "columns">;
+
+interface FailedPlan extends NamedPlan, Harm {
   readonly situation: SituationId;
-  /** What the trial left wrong, such as `orders: extra`. */
-  readonly wrong: readonly string[];
   /** Whether a request of the trial timed out. */
   readonly isSlow: boolean;
   stillFails(): boolean;
@@ -43,17 +44,16 @@ export class Findings {
     return this.#failures.length;
   }
 
-  /** Whether an earlier trial of the same family had the same result. */
-  has(trial: NamedPlan, { level, sites }: TrialReview): boolean {
-    const family = familyOf(trial);
-    const alike = this.#seen.filter((one) => one.family === family && one.review.level === level);
-    return sites.length > 0 && alike.some(({ review }) => sites.every((site) => review.sites.includes(site)));
+  /** Whether an earlier trial of the same family had the same result in the same circumstance. */
+  has(trial: NamedPlan, { level, sites, circumstance }: TrialReview): boolean {
+    const alike = this.#reviewsLike(trial).filter((one) => one.level === level && one.circumstance === circumstance);
+    return sites.length > 0 && alike.some((one) => sites.every((site) => one.sites.includes(site)));
   }
 
   /** Whether a simpler trial, which this one includes, has already failed and explains everything that is wrong here. */
-  followsFromFailure(trial: NamedPlan, { wrong }: TrialReview): boolean {
-    const explained = this.#failures.filter((one) => contains(trial, one)).flatMap((one) => one.wrong);
-    return wrong.length > 0 && wrong.every((one) => explained.includes(one));
+  followsFromFailure(trial: NamedPlan, review: TrialReview): boolean {
+    const simpler = this.#failures.filter((one) => contains(trial, one));
+    return review.wrong.length > 0 && isAmong(review, simpler);
   }
 
   add(trial: NamedPlan, review: TrialReview): void {
@@ -80,12 +80,12 @@ export class Findings {
     return this.#failuresLike(trial).length > 0;
   }
 
-  /** Whether this same trial has already failed with every label in `wrong`. */
-  hasFailedAs(trial: NamedPlan, wrong: readonly string[]): boolean {
+  /** Whether this same trial has already failed with all of this harm. */
+  hasFailedAs(trial: NamedPlan, harm: Harm): boolean {
     // All these failures belong to one request, so the id needs no request name.
     const idOf = ({ identity, plan }: NamedPlan) => trialIdOf("", identity, plan.story);
     const same = this.#failures.filter((one) => isSameTrial(idOf(one), idOf(trial)));
-    return wrong.every((label) => same.some((one) => one.wrong.includes(label)));
+    return isAmong(harm, same);
   }
 
   hasFailedAt(wrong: string): boolean {
@@ -112,10 +112,14 @@ export class Findings {
   /**
    * Whether enough similar failures are confirmed.
    * One is enough inside a job, where confirming is slow. A rerun of the same trial does not count.
+   * The faults that leave half of the work come first, and must not crowd out the one that leaves all of it.
    */
-  hasEnoughLike(trial: NamedPlan): boolean {
+  hasEnoughLike(trial: NamedPlan, { circumstance }: TrialReview): boolean {
     const others = this.#failuresLike(trial).filter(({ plan }) => plan.words !== trial.plan.words);
-    return others.length >= FAILURES_MAX || others.some(({ plan }) => isInJob(plan) && isInJob(trial.plan));
+    if (others.some(({ plan }) => isInJob(plan) && isInJob(trial.plan))) return true;
+    const isFirstAfterWork =
+      circumstance === AFTER_ALL_WORK && this.#reviewsLike(trial).every((one) => one.circumstance !== circumstance);
+    return others.length >= FAILURES_MAX && !isFirstAfterWork;
   }
 
   /** Whether the trial would probably time out, because a similar trial did. */
@@ -129,6 +133,17 @@ export class Findings {
   #failuresLike(trial: NamedPlan) {
     return this.#failures.filter((one) => familyOf(one) === familyOf(trial));
   }
+
+  #reviewsLike(trial: NamedPlan): readonly TrialReview[] {
+    const family = familyOf(trial);
+    return this.#seen.flatMap((one) => (one.family === family ? one.review : []));
+  }
+}
+
+function isAmong(harm: Harm, others: readonly Harm[]): boolean {
+  const labelsOf = ({ wrong, columns = [] }: Harm): readonly string[] => [...wrong, ...columns];
+  const known = others.flatMap(labelsOf);
+  return labelsOf(harm).every((label) => known.includes(label));
 }
 
 export function isInJob({ steps }: TrialPlan): boolean {

@@ -286,7 +286,7 @@ export class RouteRun {
     const trial = this.player.named(plan);
     const review = this.#isSeen(trial, first.review) ? first.review : await this.player.reviewInFull(first);
     if (review.level === "note") findings.add(trial, review);
-    const mayConfirm = !findings.hasEnoughLike(trial) || this.#failsGate(trial, review);
+    const mayConfirm = !findings.hasEnoughLike(trial, review) || this.#failsGate(trial, review);
     const isNew = isWrong(review) && !this.#isSeen(trial, review) && mayConfirm;
     if (isNew && (await this.#isCausedByAge(plan, { ...first, review }))) return this.#try(plan);
     if (!isNew && this.#isBesideFailure(trial, review)) first.play.end.isUnconfirmed = true;
@@ -304,7 +304,8 @@ export class RouteRun {
   #noteFailure(trial: NamedPlan, { play, review }: Played): void {
     const stillFails = (): boolean => this.player.review(play).level === "failure";
     const situation = this.player.situationOf(trial.plan);
-    this.findings.addFailure({ ...trial, situation, wrong: review.wrong, isSlow: play.isHanging, stillFails });
+    const { wrong, columns } = review;
+    this.findings.addFailure({ ...trial, situation, wrong, columns, isSlow: play.isHanging, stillFails });
     this.setting.service.trialWatch?.fail(this.record(), Date.now() - play.base.atMs);
   }
 
@@ -358,8 +359,9 @@ export class RouteRun {
    */
   #failsGate(trial: NamedPlan, review: TrialReview): boolean {
     const { trialWatch } = this.setting.service;
-    if (!this.#isBesideFailure(trial, review) || this.findings.hasFailedAs(trial, review.wrong)) return false;
-    return trialWatch?.isUnknown?.(this.facts.route, trial.identity, review.wrong) ?? false;
+    if (!this.#isBesideFailure(trial, review) || this.findings.hasFailedAs(trial, review)) return false;
+    const played = { ...trial.identity, columns: [...(review.columns ?? [])] };
+    return trialWatch?.isUnknown?.(this.facts.route, played, review.wrong) ?? false;
   }
 
   /** Reruns a suspicious trial after a control run, with all waits. Only this confirmation can fail a route. */

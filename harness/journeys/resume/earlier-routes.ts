@@ -128,7 +128,8 @@ export class EarlierRoutes {
         const { facts } = run ? joinedRuns(run.record(), earlierWorkOn(run).groups) : group;
         return routeJudge.review({ ...group, facts }, trial).level === "failure";
       };
-      findings.addFailure({ plan, identity, situation, wrong: review.wrong, isSlow: false, stillFails });
+      const { wrong, columns } = review;
+      findings.addFailure({ plan, identity, situation, wrong, columns, isSlow: false, stillFails });
     }
   }
 }

@@ -378,6 +378,8 @@ export interface TrialEnd {
   readonly hasOutlastedKeys?: true;
   /** Marks the confirmation run of a trial that looked wrong, with real waits. Only a confirmation run can fail a route. */
   readonly isSecondPlay?: true;
+  /** Trials of one family may show different defects if this differs, as it does for faults before and after a commit. */
+  readonly circumstance?: string;
   /** The trial looked wrong, but was not rerun because a similar trial had already failed. */
   readonly isUnconfirmed?: true;
   /** The trial is unconfirmed, because the run did not rerun a trial for a difference that may be bookkeeping. */
@@ -407,6 +409,10 @@ export interface TrialReview {
   readonly places: readonly string[];
   /** What makes the trial fail, such as `orders: extra`. */
   readonly wrong: readonly string[];
+  /** The columns among that, such as `accounts.balance`. */
+  readonly columns?: readonly string[] | undefined;
+  /** As in the end of the trial, but only for a failure. */
+  readonly circumstance?: string | undefined;
   /** Whether an effect happened too often, which waiting is unlikely to repair. */
   readonly hasSurplus: boolean;
   /**

@@ -56,6 +56,9 @@ export function partnerIn(name: string): string {
 export const RACE_IN_ROUTE: TrialIdentity = { family: "route-race", name: "a race with another request of its route" };
 export const RACE_AT_LIMIT: TrialIdentity = { family: "limit", name: "a race for the last place" };
 
+/** The circumstance of a fault that comes after the last commit and the last call. No transaction can mend its harm. */
+export const AFTER_ALL_WORK = "after all commits and calls";
+
 /** The next two trials are judged by stricter rules than the others of their families. */
 export const RETRY_AT_LIMIT: TrialIdentity = { family: "limit", name: "a retry of the last allowed request" };
 export const JOB_AFTER_ITS_END: TrialIdentity = { family: "late-repeat", name: "a poll after its job has ended" };

@@ -22,6 +22,7 @@ export async function failsAgain(run: RouteRun, { plan, wrong }: SavedTrial): Pr
   const [trial, review] = [player.named(plan), player.review(play)];
   findings.add(trial, review);
   const situation = player.situationOf(plan);
-  findings.addFailure({ ...trial, situation, wrong: review.wrong, isSlow: play.isHanging, stillFails });
+  const harm = { wrong: review.wrong, columns: review.columns };
+  findings.addFailure({ ...trial, ...harm, situation, isSlow: play.isHanging, stillFails });
   return true;
 }

@@ -89,7 +89,7 @@ export class Recheck {
     if (this.#saved.cells === undefined) return true;
     const plays = run.trials.filter(({ words, story }) => words === plan.words && story === plan.story);
     const shown = plays.flatMap((one) => run.judge.review(run.record(), one).sites);
-    return run.findings.hasFailedAs(run.player.named(plan), wrong) && sites.every((site) => shown.includes(site));
+    return run.findings.hasFailedAs(run.player.named(plan), { wrong }) && sites.every((site) => shown.includes(site));
   }
 
   async #prepare(route: JourneyRoute, trial: SavedTrial): Promise<boolean> {

@@ -6,6 +6,7 @@ import { sourceText } from "../../../core/source-line.ts";
 import { placeInWords } from "../../../model/run/plain-places.ts";
 import { triggerText } from "../../failures/trigger.ts";
 import type { ReportedViolation } from "../../report.ts";
+import { wrongTrialText } from "../../reported-route.ts";
 import { scriptNameOf } from "../../reported-script.ts";
 import { sequenceLines } from "../../reported-sequence.ts";
 import { capitalized } from "../capitalized.ts";
@@ -60,6 +61,7 @@ function occasionLines(cause: ToldCause): readonly Line[] {
     return [
       ["trigger", `${route.trigger ?? route.trial}${seen}`],
       ...(others.length > 0 ? [["also in", others.join(", ")] as const] : []),
+      ...unconfirmedLines(cause),
     ];
   }
   if (cause.recipe !== undefined) return recipeLines(cause);
@@ -72,6 +74,13 @@ function occasionLines(cause: ToldCause): readonly Line[] {
     ...(order === undefined ? [] : [["order", interleavingTitle(order, action !== undefined)] as const]),
     ...(trace === undefined ? faults : []).map((fault): Line => ["fault", fault]),
   ];
+}
+
+/** Names one trial for each circumstance and harm. */
+function unconfirmedLines({ unconfirmed = [] }: ToldCause): readonly Line[] {
+  const distinct = firstOfEach(unconfirmed, ({ family, circumstance, wrong }) => String([family, circumstance, wrong]));
+  const trials = distinct.map(wrongTrialText).join("; ");
+  return trials === "" ? [] : [["note", `Also wrong, but played only once: ${trials}`]];
 }
 
 /**

@@ -7,7 +7,8 @@ import { withIds } from "../../finding-id.ts";
 import type { Defect } from "../../known-defects.ts";
 import { isJoined } from "../../parts/report-parts.ts";
 import type { Report, ReportedViolation } from "../../report.ts";
-import { routeHeadline, severityOf } from "../../reported-route.ts";
+import { type ReportedTrial, routeHeadline, severityOf } from "../../reported-route.ts";
+import { singlePlaysIn } from "../../single-plays.ts";
 import { capitalized } from "../capitalized.ts";
 import { excerptIn } from "./code-lines.ts";
 import { sourceOf } from "./failure-source.ts";
@@ -23,6 +24,8 @@ export interface ToldCause extends Minimising {
   readonly lead: ReportedViolation;
   /** Further examples. A report lists only the first violations of each invariant. */
   readonly others: readonly ReportedViolation[];
+  /** The trials that ended wrong in another way, and that the run did not confirm. `accept` saves them with it. */
+  readonly unconfirmed?: readonly ReportedTrial[];
   /** The cause is reported, but does not fail the run. */
   readonly isAdvice: boolean;
   /** `--known` covers all listed violations of this cause. */
@@ -63,6 +66,7 @@ function causesOf(report: Report): ToldCause[] {
   const byId = new Map(report.invariants.flatMap(({ violations }) => violations.map((one) => [one.id, one] as const)));
   const invariants = new Map(report.invariants.map((one) => [one.id, one]));
   const causes = report.causes ?? [];
+  const unexplained = singlePlaysIn(report).filter(({ isExplained }) => !isExplained);
   const told = causes.flatMap(
     ({ harm, violation, consequences, scenarios, repair: _, ...minimising }): Omit<ToldCause, "id">[] => {
       const lead = byId.get(violation);
@@ -78,6 +82,7 @@ function causesOf(report: Report): ToldCause[] {
           ...minimising,
           lead,
           others,
+          unconfirmed: unexplained.flatMap(({ trial, owner }) => ([lead, ...others].includes(owner) ? trial : [])),
           scenarios: scenarios ?? [...new Set([lead, ...others].map(({ scenario }) => scenario))],
           isKnown: [lead, ...others].every((one) => isKnown(report, one)),
           routeName: lead.route || lead.isOfJourney ? undefined : routeOf(report, lead),
