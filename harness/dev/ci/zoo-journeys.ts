@@ -28,7 +28,7 @@ async function checkAll(groups: readonly Group[], expected: number): Promise<voi
 async function check(id: string, expected: number, mayRetry: boolean): Promise<void> {
   const began = performance.now();
   const target = targets.find((one) => one.id === id);
-  const ran = target && (await runAsJourney(target, COMMAND));
+  const ran = target && (await runAsJourney(target, COMMAND, false));
   if (ran === undefined) throw new Error(`found ${id} in zoo-part.ts, expected a shipped target with a key`);
   if (ran.code === INCONCLUSIVE && mayRetry) {
     recordResult("retried", `journey ${id}: inconclusive`);

@@ -1,29 +1,30 @@
-/** Converts one of the services in `targets/` to a journey of one request, and runs Idemproof on it. */
+/** Tests one of the services in `targets/` as its user would: `init` completes a journey, and a quick run follows. */
 import { mkdir, rm } from "node:fs/promises";
 import { join, resolve } from "node:path";
 import { readReport } from "../../api/reports/report-file.ts";
 import type { ZooTarget } from "../../api/target/targets.ts";
+import type { TargetFile } from "../../model/target/target.ts";
 import { toldCauses } from "../../report/reporters/failures/told-causes.ts";
 import { idemproof, type Ran } from "./command.ts";
 import { writeJourneyOf } from "./zoo-journey.ts";
 
 type Shipped = Pick<ZooTarget, "id" | "path"> & Partial<ZooTarget>;
 
+/** The zoo shortens these times, because its operations wait for them. A real service has longer ones. */
+const [LEASE_MS, RETENTION_MS] = [30_000, 86_400_000];
+
 export interface JourneyRun extends Ran {
   /** A one-line description of each failure cause in the report. */
   readonly failures: readonly string[];
 }
 
-/** Resolves to undefined if the target uses no key, or tests a `related` group. */
-export async function runAsJourney(
-  target: Shipped,
-  command: string,
-  hasContract = true,
-): Promise<JourneyRun | undefined> {
+export async function runAsJourney(target: Shipped, command: string, hasContract: boolean): Promise<JourneyRun> {
   const directory = resolve("reports", "latest", "zoo-journeys", target.id);
   await rm(directory, { recursive: true, force: true });
   await mkdir(directory, { recursive: true });
-  if ((await writeJourneyOf(target.path, directory, isAboutCalls(target), hasContract)) === undefined) return undefined;
+  await writeJourneyOf(target.path, directory, isAboutCalls(target), (file) => asInProduction(file, hasContract));
+  const init = await idemproof(["init", "target.yaml", "--yes"], { directory });
+  if (init.code !== 0) return { ...init, failures: [] };
   const ran = await idemproof(command.split(" "), { directory });
   // Allow a missing report, because a run that fails to start writes none. The exit code and the output then show the
   // reason.
@@ -32,6 +33,14 @@ export async function runAsJourney(
   return { ...ran, failures: causes.map(({ lead }) => lead.route?.problem ?? `${lead.invariant} in ${lead.scenario}`) };
 }
 
+function asInProduction({ contract, tables: _, ...file }: TargetFile, hasContract: boolean): TargetFile {
+  const { FAILPOINTS_URL: __, ...env } = file.start?.env ?? {};
+  const isTimed = "LEASE_MS" in env;
+  const times = isTimed && { leaseMs: LEASE_MS, retentionMs: RETENTION_MS };
+  const start = { ...file.start, env: { ...env, ...(isTimed && { LEASE_MS, RETENTION_MS }) } };
+  return { ...file, start, ...(hasContract && { contract: { ...Object(contract), ...times } }) } as TargetFile;
+}
+
 function isAboutCalls({ declared = [], seenIn = [] }: Shipped): boolean {
-  return [...declared, ...seenIn].some((id) => /downstream|blind|processor|call\b/.test(id));
+  return [...declared, ...seenIn].some((id) => /downstream|blind|processor|call\b|resource/.test(id));
 }
