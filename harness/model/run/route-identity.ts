@@ -33,6 +33,16 @@ export const FORMS = {
   headerTwice: "with its key's header twice",
   redelivery: "as a new delivery",
   firstRedelivery: "whose first delivery never arrived",
+  // The trial of two similar keys also sends one of the two odd keys, so those come last.
+  otherEnd: "with a key that differs only at its end",
+  otherMark: "with a key that differs only in punctuation",
+  otherCase: "with a key that differs only in case",
+  suffix: "with the first key and a suffix",
+  longKey: "with a long key",
+  unusualKey: "with an unusual key",
+  longText: "with a long text",
+  fraction: "with a fraction in a number",
+  refused: "with a refused payload",
 } as const;
 
 /** Returns which of the request variants in `FORMS` the trial sends, if any. */

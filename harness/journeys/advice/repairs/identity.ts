@@ -2,6 +2,13 @@
 import { formIn } from "../../../model/run/route-identity.ts";
 import { type Repair, type Seen, tablesOf } from "./seen.ts";
 
+const WHOLE_KEYS = {
+  id: "store-whole-keys",
+  title: "store the whole key, or refuse it",
+  text: "Store and compare each character of a key, or a hash of all of them. Respond with 400 to any other key, before the work.",
+};
+const OF_TWIN = "With an unrelated key, a second request runs. With this key, it does not.";
+
 const REPAIRS = {
   withoutKey: {
     id: "skip-missing-key",
@@ -32,6 +39,43 @@ const REPAIRS = {
     title: "recognise a duplicate by its id, and not by the mark of a retry",
     text: "The first delivery may never have arrived, or may have failed. Process a retry unless its id is stored.",
     fact: "Without the sender's mark of a retry, the event takes effect. With it, it gets a success and has none.",
+  },
+  longKey: { ...WHOLE_KEYS, fact: "A repeat with an ordinary key is safe. The service also accepts a long key." },
+  unusualKey: {
+    ...WHOLE_KEYS,
+    fact: "A repeat with an ordinary key is safe. The service also accepts a short key, or one with other characters.",
+  },
+  otherEnd: { ...WHOLE_KEYS, fact: OF_TWIN },
+  otherMark: { ...WHOLE_KEYS, fact: OF_TWIN },
+  otherCase: {
+    id: "case-sensitive-keys",
+    title: "tell upper case from lower case in keys",
+    text: "The keys of your client have both. Give the column a binary collation, and do not change the case in the code.",
+    fact: OF_TWIN,
+  },
+  suffix: {
+    id: "separate-key-suffixes",
+    title: "keep a key apart from the same key with a suffix",
+    text: "A client may choose a key that ends like one of your own records, such as `:response`. Put such a name before the key.",
+    fact: OF_TWIN,
+  },
+  longText: {
+    id: "replay-first-response",
+    title: "store the whole response, however long it is",
+    text: "Give the stored response no limit of its own, and commit it with the effect.",
+    fact: "A repeat with a short response is safe. The service also accepts a long text, which its response repeats.",
+  },
+  fraction: {
+    id: "compare-exact-numbers",
+    title: "compare the exact numbers of a payload",
+    text: "Put each number into the fingerprint as the handler uses it, and do not round it there.",
+    fact: "Under a used key, another whole number gets no replay. A number that differs by a fraction gets one.",
+  },
+  refused: {
+    id: "end-claim-on-error",
+    title: "end the claim when a request is refused",
+    text: "A request that has responded is no longer in flight. Store its refusal with its status, or free its key.",
+    fact: "The service refuses the first request, which does no work.",
   },
 };
 

@@ -15,7 +15,7 @@ import type { JourneyRoute } from "../journey-route.ts";
 import { malformedKey, missingKey, similarKeys, suffixedKeys } from "./form-scenarios.ts";
 import { acceptsFreshKey, replays } from "./key-experiments.ts";
 import { placeInWords } from "./key-place.ts";
-import type { KeyedRoute } from "./key-play.ts";
+import { type KeyedRoute, withItsKey } from "./key-play.ts";
 import { gotAll, type KeyScenario } from "./key-scenario.ts";
 import {
   changedField,
@@ -84,7 +84,7 @@ export class KeyChecks implements Disposable {
 
   /** Runs the scenarios that the route has not had yet, so a call after a new recording resumes where the last one stopped. */
   async play(route: JourneyRoute, { withFaults }: { readonly withFaults: boolean }): Promise<void> {
-    const keyed = this.#choice && keyedRoute(route);
+    const keyed = this.#choice && (await keyedRoute(route));
     const checks = keyed && (await this.#checksOf(keyed));
     if (keyed === undefined || checks === undefined) return;
     const { contract, run } = keyed;
@@ -171,10 +171,10 @@ function seenInTrials({ run, contract }: JourneyRoute, scenario: KeyScenario): S
  * Returns the route with its idempotency key, if it has one.
  * A webhook's event id counts only if the contract declares it as the key.
  */
-function keyedRoute(route: JourneyRoute): KeyedRoute | undefined {
+async function keyedRoute(route: JourneyRoute): Promise<KeyedRoute | undefined> {
   const { key, onceBy } = route.request;
   const isKeyed = key !== undefined && (onceBy === "header" || onceBy === "field" || hasKeyOfContract(route));
-  return isKeyed ? { ...route, key, judgedIn: () => undefined } : undefined;
+  return isKeyed ? withItsKey(route, key) : undefined;
 }
 
 function hasKeyOfContract({ request, contract }: JourneyRoute): boolean {

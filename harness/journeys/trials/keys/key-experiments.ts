@@ -10,7 +10,9 @@ import { baseNameOf } from "../../../model/run/writes.ts";
 import type { HttpRequest } from "../../../model/target/operation.ts";
 import { isFreeText, variedValue } from "../../../model/target/payload-variation.ts";
 import { INVALID_STATUSES } from "../../../model/target/target-operation.ts";
+import { leasePoints } from "../../plans/lease-plans.ts";
 import type { ObservedStep } from "../../plans/route-plans.ts";
+import { isSamePoint } from "../../play/gate/point-names.ts";
 import type { FixedRequest } from "../../play/route-requests.ts";
 import type { RouteRun } from "../../play/route-run.ts";
 import { handlerOf } from "../columns/try-plans.ts";
@@ -58,25 +60,36 @@ export async function similarPayloads(route: KeyedRoute): Promise<readonly Sent[
 
 /** Finds a valid copy of the request with a long text in a field that the response echoes. */
 export async function longPayload(route: KeyedRoute): Promise<HttpRequest | undefined> {
+  for (const request of longRequests(route))
+    if ((await alone(route, { request })).reading === "success") return request;
+  return undefined;
+}
+
+export function longRequests(route: KeyedRoute): readonly HttpRequest[] {
   const { text } = route.request.response.body;
   const fields = fieldsOf(route).filter((one) => isText(one) && text.includes(String(one.value)));
   const requests = (["very-long", "long"] as const).flatMap((length) =>
     fields.map((field) => field.set(variedValue(field.value, length))),
   );
-  for (const request of requests.slice(0, CANDIDATES_MAX))
-    if ((await alone(route, { request })).reading === "success") return request;
-  return undefined;
+  return requests.slice(0, CANDIDATES_MAX);
+}
+
+export function numberFields(route: KeyedRoute): readonly BodyField[] {
+  return fieldsOf(route).filter(isNumber);
+}
+
+/** Lists copies of the request with a negative number or an empty text, which the service may refuse. */
+export function invalidRequests(route: KeyedRoute): readonly HttpRequest[] {
+  const fields = fieldsOf(route).toSorted((one, other) => Number(isNumber(other)) - Number(isNumber(one)));
+  return fields.slice(0, CANDIDATES_MAX).map((field) => field.set(isNumber(field) ? -1 : ""));
 }
 
 const invalidPayloads = onceFor((_: RouteRun) => ({}) as { found?: Promise<HttpRequest | undefined> });
 
 export function invalidPayload(route: KeyedRoute): Promise<HttpRequest | undefined> {
   const find = async (): Promise<HttpRequest | undefined> => {
-    const fields = fieldsOf(route).toSorted((one, other) => Number(isNumber(other)) - Number(isNumber(one)));
-    for (const field of fields.slice(0, CANDIDATES_MAX)) {
-      const request = field.set(isNumber(field) ? -1 : "");
+    for (const request of invalidRequests(route))
       if (INVALID_STATUSES.includes((await alone(route, { request })).status)) return request;
-    }
     return undefined;
   };
   const known = invalidPayloads(route.run);
@@ -129,6 +142,13 @@ export async function effectPoint({ run, baselines, service }: JourneyRoute): Pr
   return effects.flatMap(({ place, kind }) =>
     kind === "call" ? [] : ({ kind: "write", place, verb: kind } as const),
   )[0];
+}
+
+/** The step before which a request with a key does its work while its lease can expire. Undefined without such a lease. */
+export async function leasedEffect(route: JourneyRoute): Promise<HandlerPoint | undefined> {
+  if (route.request.onceBy === undefined) return undefined;
+  const [points, effect] = [leasePoints(await handlerOf(route.run, route.name), false), await effectPoint(route)];
+  return effect && points.find(({ at }) => isSamePoint(at, effect))?.at;
 }
 
 /**

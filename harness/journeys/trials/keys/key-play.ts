@@ -6,7 +6,7 @@ import { randomBytes } from "node:crypto";
 import type { KeySituation } from "../../../model/run/key-checks.ts";
 import { saySame } from "../../../model/run/response-values.ts";
 import type { ReadResponse } from "../../../model/run/route-facts.ts";
-import type { HandlerPoint } from "../../../model/run/trial-plan.ts";
+import type { HandlerPoint, TrialPlan } from "../../../model/run/trial-plan.ts";
 import {
   type Attempt,
   describe,
@@ -16,6 +16,7 @@ import {
 } from "../../../model/target/operation.ts";
 import { until } from "../../../service/until.ts";
 import { sequenceTrial } from "../../plans/route-plans.ts";
+import { POLL_MS_MAX } from "../../play/background/polls.ts";
 import type { Play } from "../../play/play.ts";
 import { failAt } from "../../play/steps/fail-at.ts";
 import type { JourneyRequest } from "../../record/journey-requests.ts";
@@ -28,6 +29,8 @@ const BLOCKED_AFTER_MS = 250;
 
 export interface KeyedRoute extends JourneyRoute {
   readonly key: string;
+  /** The places of the request's work, and whether only its job writes them. */
+  readonly work: { readonly places: readonly string[]; readonly isInJob: boolean };
   /**
    * Called before each run.
    * Returns the scenario under which the run is judged, or undefined if the run is only informational.
@@ -47,6 +50,34 @@ export interface Sent extends Partial<Pick<Attempt, "payload" | "caller" | "malf
 
 export interface Got extends ReadResponse {
   readonly outcome: Outcome;
+}
+
+export interface Done extends Got {
+  /** Whether the request did its work. Without a success, only all of the work counts. */
+  readonly hasRun: boolean;
+}
+
+/** The result of an experiment. `plan` registers the requests of the trial that would judge it. */
+export interface Screened {
+  readonly isSuspect: boolean;
+  plan(): TrialPlan;
+}
+
+/** The invariants judge no request of the result, until its `judgedIn` is replaced. */
+export async function withItsKey(route: JourneyRoute, key: string): Promise<KeyedRoute> {
+  return { ...route, key, work: await workOf(route), judgedIn: () => undefined };
+}
+
+/** The places that a request writes and its repeat does not. Waiting for a job is slow, so its places come second. */
+async function workOf({ request, run, name, baselines, comparison, target }: JourneyRoute) {
+  const [once, twice] = [await baselines.of([name]), await baselines.of([name, name])];
+  const repeated = comparison.differences(twice.trial.end.changes, once.trial.end.changes);
+  const skipped = [...run.records, ...repeated.map(({ change }) => change.place)];
+  const placesOf = (changes: typeof request.changes) =>
+    changes.map(({ place }) => place).filter((place) => !skipped.includes(place));
+  const all = placesOf(once.trial.end.changes);
+  const prompt = placesOf(target.state.changes(request.before, request.responded)).filter((one) => all.includes(one));
+  return prompt.length > 0 ? { places: prompt, isInJob: false } : { places: all, isInJob: all.length > 0 };
 }
 
 /** Returns a copy of the route for experiments, whose requests no invariant judges. */
@@ -131,6 +162,28 @@ export class KeyPlay {
     const isReached = await failAt(this.#play, { do: "fail", member, fault });
     await this.#settle();
     return isReached ? this.#gotBy(member) : undefined;
+  }
+
+  /** Whether the stores had changed at the end of the latest `sendAndLook`. */
+  get hasStored(): boolean {
+    return this.#play.end.changes.length > 0;
+  }
+
+  /** Sends a request, and reads whether it did its work. Use no other way to send in the same play. */
+  async sendAndLook(sent: Sent): Promise<Done> {
+    const {
+      target,
+      learnt,
+      comparison,
+      work: { places, isInJob },
+    } = this.#route;
+    const before = this.#play.end.changes;
+    const got = await this.#send(sent);
+    if (isInJob) await target.waits.drain(learnt.quietMs);
+    await target.waits.settle(learnt.quietMs, isInJob ? POLL_MS_MAX : 0);
+    const changed = comparison.differences(await this.#play.look(), before).map(({ change }) => change.place);
+    const done = places.filter((place) => changed.includes(place));
+    return { ...got, hasRun: done.length > 0 && (got.reading === "success" || done.length === places.length) };
   }
 
   /** Sends a request and describes the result: "runs", "the first response" (a replay of `first`), or the status. */

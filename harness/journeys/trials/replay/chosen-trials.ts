@@ -5,6 +5,7 @@
 
 import { Failure } from "../../../core/fail.ts";
 import type { RouteChoice } from "../../../model/run/route-choice.ts";
+import { formIn } from "../../../model/run/route-identity.ts";
 import type { TrialPlan } from "../../../model/run/trial-plan.ts";
 import { membersIn } from "../../../model/run/trial-steps.ts";
 import { hasKill, isInJob } from "../../play/findings.ts";
@@ -24,6 +25,7 @@ import { asOtherUsers } from "../experiments/requests/variants.ts";
 import { prepareRival } from "../experiments/rivals/join-rival.ts";
 import { prepareWalk } from "../experiments/states/join-walk.ts";
 import { type JourneyRoute, join } from "../journey-route.ts";
+import { prepareKeyHarms } from "../keys/key-harms.ts";
 import type { JourneyRun } from "../schedule/journey-run.ts";
 import { keepsSessions, recoverByRestarts } from "../schedule/restart-recovery.ts";
 import { prepareKeyTrials } from "./key-trials.ts";
@@ -69,6 +71,7 @@ export async function prepare(route: JourneyRoute, plans: readonly TrialPlan[]):
       await prepareBound(route, plan.bound);
       await answerPlans(route);
     } else if (plan.kind === "variation" || (plan.kind === "repeat" && !start)) await prepareKeyTrials(route, plan);
+    if (formIn({ sent: steps.flatMap(membersIn).filter((one) => !requests.has(one)) })) await prepareKeyHarms(route);
     if (plan.kind === "variation" && steps.flatMap(membersIn).some((one) => !requests.has(one)))
       await secondOperationPlans(route);
     if (start && "hasCrashed" in start) checkpoints.set(story, await afterCrash(route));

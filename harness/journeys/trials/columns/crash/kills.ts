@@ -7,8 +7,10 @@ import type { Extent, JourneyRoute } from "../../journey-route.ts";
 import { hasUnseenWrites, isObserved, UNOBSERVED } from "../common-gaps.ts";
 import { handlerOf, tryAll, withoutTriedJobs } from "../try-plans.ts";
 import { killTrials } from "./candidates.ts";
+import { trySecondTakeover } from "./second-takeover.ts";
 
-export async function tryKills({ run, requests, baselines }: JourneyRoute, extent: Extent): Promise<void> {
+export async function tryKills(route: JourneyRoute, extent: Extent): Promise<void> {
+  const { run, requests, baselines } = route;
   const handler = await handlerOf(run, run.name);
   const isOnce = requests.named(run.name).onceBy !== undefined;
   const records = run.records.map(baseNameOf);
@@ -34,4 +36,5 @@ export async function tryKills({ run, requests, baselines }: JourneyRoute, exten
   const kept = toPlay(plans).length > 0 ? [] : toPlay(ofTriedJob).slice(0, 1);
   const spared = ofTriedJob.filter((one) => !kept.includes(one));
   await tryAll(run, [...plans, ...kept, ...withoutTriedJobs(spared, extent)]);
+  await trySecondTakeover(route);
 }

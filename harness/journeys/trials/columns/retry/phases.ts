@@ -2,8 +2,9 @@
 
 import { stepsToSearch } from "../../experiments/states/explore.ts";
 import { hasSavedStates } from "../../experiments/states/open-states.ts";
+import { tryKeyHarms } from "../../keys/key-harms.ts";
 import type { CellList } from "../listed-phase.ts";
-import { ifOnce, keyChecks, OF_STATES, RARE, rare, scaled } from "../phase-sizes.ts";
+import { ifKey, ifOnce, keyChecks, OF_STATES, RARE, rare, scaled } from "../phase-sizes.ts";
 import { tryBatches } from "./batch-trials.ts";
 import { tryFinishedJob } from "./finished-job.ts";
 import { noteRepeatLines } from "./journey-lines.ts";
@@ -57,6 +58,13 @@ export const RETRY: CellList["phases"] = [
     scenarios: ["equal-spellings"],
     needsFirstEnvironment: true,
     isBasic: true,
+  },
+  {
+    title: "odd keys and refused requests",
+    play: tryKeyHarms,
+    size: ifKey(1),
+    effort: 8,
+    scenarios: ["malformed-keys", "look-alike-keys", "keys-with-suffixes", "long-answers", "validation-error"],
   },
   { title: "related operations in turn", play: tryBounds, size: rare, effort: 5, scenarios: ["same-fact"] },
   { title: "batches", play: tryBatches, size: rare, scenarios: ["equal-spellings"], isBasic: true },
