@@ -11,6 +11,8 @@ export const FAULT_IDS = [
   "reset-after-execution",
   "black-hole-answer",
   "sessions-ended",
+  "store-evicts",
+  "store-restarts",
   "write-refused",
   "kill-worker",
   "job-write-refused",
@@ -43,6 +45,10 @@ const HAPPENS: Readonly<Record<keyof typeof LINKS, string>> = {
 
 const OF_JOBS = ["kill-worker", "job-write-refused", "job-call-failed"] as const;
 
+export function isOfRedis(id: string): boolean {
+  return id === "store-evicts" || id === "store-restarts";
+}
+
 export function isOfJobs(id: FaultId): boolean {
   return OF_JOBS.some((one) => one === id);
 }
@@ -65,6 +71,14 @@ export function waysOf(id: FaultId, { controls, links }: RunningTarget, replica:
       return controls.pause ? [{ step: { fault: id, replica }, label: `replica ${replica} is paused` }] : [];
     case "sessions-ended":
       return controls.database ? [{ step: { fault: id }, label: "the database ends all sessions" }] : [];
+    case "store-evicts":
+    case "store-restarts":
+      return Object.entries(controls.alone ?? {})
+        .filter(([, { store }]) => store?.evict !== undefined)
+        .map(([database]) => ({
+          step: { fault: id, database },
+          label: `${database} ${id === "store-evicts" ? "evicts its keys" : "restarts"}`,
+        }));
     default:
       return LINKS[id]
         .filter((link) => links[link] === "there")

@@ -1,6 +1,6 @@
 /** What a load says about its faults: which it has injected where, and which it has left out. */
 import { targetsOf } from "./aimed-faults.ts";
-import { FAULT_IDS, isOfJobs } from "./fault-list.ts";
+import { FAULT_IDS, isOfJobs, isOfRedis } from "./fault-list.ts";
 import { neededMsOf } from "./fault-schedule.ts";
 import type { PacedLoad } from "./shapes/running-load.ts";
 
@@ -12,7 +12,7 @@ export function faultNotes(load: PacedLoad): readonly string[] {
   const untried = faults.filter((id) => !triedFaults.has(id));
   const impossible =
     plan.faults === "all"
-      ? FAULT_IDS.filter((id) => !faults.includes(id) && !isOfJobs(id) && id !== "call-reply-lost")
+      ? FAULT_IDS.filter((id) => !faults.includes(id) && !isOfJobs(id) && !isOfRedis(id) && id !== "call-reply-lost")
       : [];
   const hasJobs =
     work !== undefined ||

@@ -6,7 +6,7 @@ import { LOAD_SCENARIO } from "../model/run/scenario.ts";
 import type { Micros } from "../model/target/operation.ts";
 import { inject } from "../operations/faults/list.ts";
 import type { Aim } from "./aimed-faults.ts";
-import { type FaultId, isAimed, type LoadFault, waysOf } from "./fault-list.ts";
+import { type FaultId, isAimed, isOfRedis, type LoadFault, waysOf } from "./fault-list.ts";
 import { RecoveryWatch } from "./figures/recovery-watch.ts";
 import { type Bounds, injectAimed } from "./inject-aimed.ts";
 import type { Disruption } from "./report/load-report.ts";
@@ -116,7 +116,7 @@ function pauseMsAfter({ id }: Aim, { measured }: PacedLoad): number {
 
 /**
  * Yields every fault once, and then repeats. All shards get the same order. A short load has time for only a few, so
- * the most harmful come first: aimed faults and the kill of a replica. The others follow in a seeded order.
+ * the most harmful come first: aimed faults, the kill of a replica, and the loss of keys. The others follow in a seeded order.
  */
 function* turnsOf({ plan, faults, aims, stage, replicas }: PacedLoad): Generator<Turn, never> {
   const random = randomOf(plan.seed).fork("faults");
@@ -127,10 +127,10 @@ function* turnsOf({ plan, faults, aims, stage, replicas }: PacedLoad): Generator
     const way = ways[random.below(ways.length)];
     return id === undefined || way === undefined ? [] : [{ ...way, id }];
   };
-  for (let kill = timed.indexOf("kill-replica"); ; kill = -1) {
-    const left = [...timed];
+  for (let early = timed.filter((id) => id === "kill-replica" || isOfRedis(id)); ; early = []) {
+    const left = timed.filter((id) => !early.includes(id));
     yield* aims.filter(isFirst);
-    if (kill >= 0) yield* turnOf(left.splice(kill, 1)[0]);
+    for (const id of early) yield* turnOf(id);
     yield* aims.filter((aim) => !isFirst(aim));
     while (left.length > 0) yield* turnOf(left.splice(random.below(left.length), 1)[0]);
   }
@@ -147,13 +147,18 @@ async function injectOne(
   onOver: (at: Micros) => void,
 ): Promise<Disruption | null> {
   const { now, running } = load.stage;
-  const from = now();
+  let from = now();
+  const begin = () => {
+    from = now();
+    return inject(step, { controls: running.controls, replica: step.replica ?? 0, referenceOf: String });
+  };
+  const { heal } = await (isOfRedis(step.fault) ? load.clients.held.across(begin) : begin());
   const facts = { ...factsOf(step.fault, step.replica, from), ...("link" in step && { link: step.link }) };
-  const { heal } = await inject(step, { controls: running.controls, replica: step.replica ?? 0, referenceOf: String });
   let until = now();
   try {
     load.windows?.recordFault({ ...facts, at: until, from, state: "injected" });
-    if (step.fault !== "kill-replica" && step.fault !== "sessions-ended") await sleepUntil(load, from + lastsMs * 1000);
+    const isInstant = step.fault === "kill-replica" || step.fault === "sessions-ended" || isOfRedis(step.fault);
+    if (!isInstant) await sleepUntil(load, from + lastsMs * 1000);
     until = now();
     onOver(until);
   } catch (error) {

@@ -219,11 +219,6 @@ function notesOf(
     rows !== undefined && `the requests took their values from ${counted(rows.count, "row")} of ${dataFile}`,
     ...(load.stage.running.sandboxNotes?.() ?? []),
     ...faultNotes(load),
-    load.clients.abandonedAt < Infinity &&
-      sendsKeys(measured) &&
-      facts.contract.leaseMs === "undocumented" &&
-      facts.patienceMs === undefined &&
-      "some clients gave up without a success. A load does not read how long their keys stay blocked: `idemproof run` does",
     ...(Object.values(load.measured.target.file.operations).some(({ compensated }) => compensated)
       ? ["a load does not send the request in `compensated`, so it checks no refund: `idemproof run` does"]
       : []),

@@ -19,7 +19,7 @@ import type { RunningTarget } from "../service/running-target.ts";
 import { type Aim, aimsOf } from "./aimed-faults.ts";
 import { calmEnvironment, untilStarted } from "./calm-environment.ts";
 import type { Deadline } from "./deadline.ts";
-import { FAULT_IDS, type FaultId, isAimed, usesToxiproxy, waysOf } from "./fault-list.ts";
+import { FAULT_IDS, type FaultId, isAimed, isOfRedis, usesToxiproxy, waysOf } from "./fault-list.ts";
 import { checkAccepted } from "./follow-up-notes.ts";
 import { type FoundEffects, foundEffects } from "./found-effects.ts";
 import { narrowed, type Queries, startsWithAny } from "./judging/narrowed-query.ts";
@@ -227,8 +227,10 @@ export function possibleFaults(
   const { client } = running.links;
   const why = missing.every(isAimed)
     ? "the samples showed no such write or call. A load must watch the tables and calls, and refuses writes only in a PostgreSQL database that it starts"
-    : typeof client === "object" && missing.some(usesToxiproxy)
-      ? `Toxiproxy is not available (${"lacking" in client ? client.lacking : client.skip})`
-      : "Idemproof can kill or pause only what it starts (`start`), and Toxiproxy needs an http:// URL";
+    : missing.every(isOfRedis)
+      ? "it uses no ${redis} that Idemproof started"
+      : typeof client === "object" && missing.some(usesToxiproxy)
+        ? `Toxiproxy is not available (${"lacking" in client ? client.lacking : client.skip})`
+        : "Idemproof can kill or pause only what it starts (`start`), and Toxiproxy needs an http:// URL";
   throw new Failure("usage", `this service does not allow the faults ${missing.join(", ")}: ${why}`);
 }

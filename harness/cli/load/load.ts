@@ -73,7 +73,7 @@ export function loadCommand(): Command {
     .option("--fault <id>", `inject only these faults: ${FAULT_IDS.join(", ")} (repeatable)`, faultsOf)
     .option(
       "--mix <shares>",
-      `the percentage of operations that get a duplicate, a retry, or (except in a journey) a changed payload (default: duplicates=${mix.duplicates},retries=${mix.retries},mismatches=${mix.mismatches})`,
+      `the percentage of operations that get a duplicate, a retry, or a changed payload (default: duplicates=${mix.duplicates},retries=${mix.retries},mismatches=${mix.mismatches})`,
       mixOf,
     )
     .addOption(

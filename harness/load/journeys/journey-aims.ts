@@ -1,7 +1,8 @@
 /** Plans the faults of a journey load that target a specific database write or outgoing call. */
 import { firstOfEach } from "../../core/grouped.ts";
-import { isPattern } from "../../model/run/writes.ts";
+import { isPattern, REDIS_TABLE } from "../../model/run/writes.ts";
 import type { Aim } from "../aimed-faults.ts";
+import { type FaultId, isOfRedis } from "../fault-list.ts";
 import { type SampledWrite, writeText } from "../write-kinds.ts";
 import type { JourneyStep } from "./journey.ts";
 import type { ReadyJourneys } from "./ready-journeys.ts";
@@ -21,6 +22,20 @@ export function journeyAims(ready: ReadyJourneys): readonly Aim[] {
     ...[...awaited.toReversed(), ...late].map(({ site }): Aim => ({ id: "kill-worker", site, position: "after" })),
     ...(writes.length > 0 ? [{ id: "write-refused", writes } as const] : []),
   ];
+}
+
+/**
+ * Redis loses its data only if keys live there, and if the target file admits no such weakness. It restarts only if it
+ * has nothing else that should last, such as a queue, because that loss would say nothing about keys.
+ */
+export function mayInject(id: FaultId, { changes, keyRecords, stage }: ReadyJourneys): boolean {
+  if (!isOfRedis(id)) return true;
+  const inRedis = changes.filter(({ place }) => place.startsWith(REDIS_TABLE));
+  const others = inRedis.filter(({ place }) => !keyRecords.includes(place));
+  const situation = id === "store-evicts" ? "after-eviction" : "after-restart";
+  if (others.length === inRedis.length || stage.target.file.limits?.some(({ when }) => when === situation))
+    return false;
+  return id === "store-evicts" || others.every(({ expires }) => expires);
 }
 
 /** The database writes to refuse: each distinct kind of write, and one commit per step. */

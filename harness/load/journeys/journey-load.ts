@@ -18,6 +18,7 @@ import { combinedViolations, gapOf } from "../judging/findings.ts";
 import { showTimeLeft } from "../live-line.ts";
 import { concluded, DONE, endOf, INTERRUPTED, runTraffic, unlessInterrupted } from "../load.ts";
 import { pacedLoad, randomFor } from "../load-parts.ts";
+import type { LoadPlan, Mix } from "../load-plan.ts";
 import { faultGaps, measuredFigures } from "../measured-load.ts";
 import { type LoadOptions, possibleFaults } from "../ready-target.ts";
 import type { LoadReport } from "../report/load-report.ts";
@@ -30,7 +31,7 @@ import { Turns } from "../traffic/turns.ts";
 import { unmeasuredLoad } from "../unmeasured-load.ts";
 import { lastRules, withRules } from "../watching/load-rules.ts";
 import { type Journey, routesOf } from "./journey.ts";
-import { journeyAims } from "./journey-aims.ts";
+import { journeyAims, mayInject } from "./journey-aims.ts";
 import type { RateReading } from "./onset.ts";
 import { type ReadyJourneys, ranOutText, readyJourneys } from "./ready-journeys.ts";
 import { stoppedNotes } from "./stopped-notes.ts";
@@ -87,10 +88,15 @@ async function measure(
     );
   if (metrics !== undefined) metrics.measures = { meter, operations: Object.keys(shares), judge: JUDGE };
 
-  const counts: Counts = { books: clients.books, before, hasFaults: load.faults.length > 0 };
+  const counts: Counts = {
+    books: clients.books,
+    sightings: clients.keys.sightings,
+    before,
+    hasFaults: load.faults.length > 0,
+  };
   let earlier: Ended["earlier"];
   const beforeOverload = async (): Promise<void> => {
-    await clients.finish(load.patientTransport);
+    await clients.retryOpenKeys(load.patientTransport);
     // Ignores an unreadable store here, because the last reading reports it.
     earlier = await surplusSoFar(ready, counts).catch(() => undefined);
   };
@@ -133,9 +139,9 @@ async function measure(
       ...findings,
       violations: combinedViolations(findings.violations),
     }),
-    notes: shown([...ready.notes, ...verdict.notes, ...(rules?.notes ?? []), ...notesOf(load)]),
+    notes: shown([...ready.notes, ...verdict.notes, ...(rules?.notes ?? []), ...notesOf(load, journeys)]),
     details: shown(verdict.details ?? []),
-    load: { ...base.load, mix: { ...plan.mix, mismatches: 0 }, shares, isOfJourneys: true },
+    load: { ...base.load, mix: mixOf(ready, plan), shares, isOfJourneys: true },
     stillDown: end.ending === "done" && !clients.ranOut ? stillDown : null,
     judged: { operations, duplicated, ...(isEstimate && { isEstimate }), hasGroundTruth, gaps: shown(gaps) },
     watched,
@@ -153,7 +159,9 @@ function journeyLoad(
   const { stage, journeys } = ready;
   const { plan } = options;
   const aims = journeyAims(ready).filter(({ id }) => (plan.faults === "all" ? FAULT_IDS : plan.faults).includes(id));
-  const faults = possibleFaults(plan.faults, stage.running, aims);
+  const faults = possibleFaults(plan.faults, stage.running, aims).filter(
+    (id) => plan.faults !== "all" || mayInject(id, ready),
+  );
   const [meter, cuts] = [new Meter(), new CallCuts()];
   if (stage.running.dependencies && aims.length > 0)
     stage.running.dependencies.faults.decide = (call, position) => cuts.pass(call, position);
@@ -168,7 +176,9 @@ function journeyLoad(
     clients: new Users({
       nextJourney: () => turns.next().mixed.journey,
       meter,
-      mix: plan.mix,
+      mix: mixOf(ready, plan),
+      contract: stage.target.contract,
+      patienceMs: stage.target.file.patienceMs,
       random,
       now: stage.now,
       stop,
@@ -176,6 +186,12 @@ function journeyLoad(
     patientTransport: ready.transport,
     cuts,
   };
+}
+
+/** Has no changed payloads if the contract allows them, or if no step has a field to change. */
+function mixOf({ stage, journeys }: ReadyJourneys, { mix }: LoadPlan): Mix {
+  const canChange = journeys.some(({ steps }) => steps.some((one) => one.isOnce && one.changeable.length > 0));
+  return canChange && stage.target.contract.fingerprint !== "none" ? mix : { ...mix, mismatches: 0 };
 }
 
 async function lastVerdict(
@@ -203,12 +219,20 @@ function sharesOf(journeys: readonly Journey[], weights: Weights): Record<string
   );
 }
 
-function notesOf(load: JourneyLoad): readonly string[] {
+function notesOf(load: JourneyLoad, journeys: readonly Journey[]): readonly string[] {
   const { clients, plan, faults, stage } = load;
+  const keyed = journeys.flatMap(({ steps }) => steps.filter(({ isOnce, hasKey }) => isOnce && hasKey));
+  const unchanged = routesOf(keyed).filter((route) => ![...clients.changed.keys()].some((one) => one.route === route));
   const notes = [
     ...stoppedNotes(clients, Boolean(stage.running.restarts?.length)),
     Object.values(stage.target.file.journeys ?? {}).some((one) => contractOfJourney(stage.target, one)) &&
-      "a load of a journey does not check `contract`: `idemproof run` does",
+      "a load of a journey checks the harm of a response, but not the statuses in `contract`: `idemproof run` does",
+    plan.mix.mismatches > 0 &&
+      stage.target.contract.fingerprint !== "none" &&
+      unchanged.length > 0 &&
+      `no changed payload was sent to ${unchanged.join(", ")}. That needs a key in a header, and a field in an unsigned body`,
+    plan.keepsAll && "--keep-history had no effect, because the load of a journey writes no history",
+    !plan.watches && "--no-watch had no effect, because the load of a journey reads its tables only before and after",
     plan.shard.count > 1 &&
       "each shard has started a service and stores of its own, so the rate is that of all copies together",
     faults.some(usesToxiproxy) && "the traffic went through Toxiproxy, which adds to the latency",

@@ -23,6 +23,10 @@ export interface JourneyStep {
    */
   readonly hasKey: boolean;
   readonly isSigned: boolean;
+  /** The fields of the body that the load may change under a used key. */
+  readonly changeable: readonly string[];
+  /** The request adds a row, and the users of the baseline runs each got other ids in their responses. */
+  hasOwnIds?: boolean;
   /** The tables that this request changed in both recordings of the journey. */
   readonly places: readonly string[];
   /** The tables among `places` that got a new row. */

@@ -17,6 +17,7 @@ import { isState } from "../../model/run/usual-names.ts";
 import { meantStatus } from "../../model/target/inner-error.ts";
 import { type JourneyFile, plainRoute } from "../../model/target/journeys.ts";
 import type { Stage } from "../../operations/run/stage.ts";
+import { changeableFieldsIn } from "./changed-payloads.ts";
 import { isRead, type Journey, type JourneyStep } from "./journey.ts";
 import { scriptOf } from "./script-writer.ts";
 import { contextOf, evidenceOf } from "./step-evidence.ts";
@@ -124,6 +125,9 @@ function stepOf(one: Polled, other: Polled, script: JourneyStep["script"], { sav
     key,
     hasKey: onceBy !== undefined && key !== undefined,
     isSigned,
+    // A key in the body may be unique only together with other fields, so the service may rightly execute both payloads.
+    changeable:
+      onceBy === "header" && !isSigned && !script.isBinary && !script.compress ? changeableFieldsIn(request, key) : [],
     // A polled read gets no tables, because changes during polling come from a background job.
     places: one.first.request === request && other.first.request === other.request ? [...new Set(places)] : [],
     inserts: places.filter((place) => one.changes.every((it) => it.place !== place || it.kind === "insert")),

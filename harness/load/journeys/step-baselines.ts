@@ -7,6 +7,7 @@ import type { Chosen } from "../../http/actions/action.ts";
 import { meantStatus } from "../../model/target/inner-error.ts";
 import type { Transport } from "../traffic/transport.ts";
 import { isRead, type Journey, type JourneyStep, lacksSecret } from "./journey.ts";
+import { idsOf } from "./key-evidence.ts";
 import type { SumReader } from "./sum-reader.ts";
 import { growth, isSame, type Sums } from "./sums.ts";
 import { answerText, statusOf, User } from "./user.ts";
@@ -28,6 +29,13 @@ export interface Stop {
   /** The request got its recorded response, but wrote nothing. */
   readonly isIdle?: true;
   readonly lacksValue?: boolean;
+}
+
+/** What each request of a play added, and the ids in its response. */
+interface Played {
+  readonly units: readonly Sums[];
+  readonly ids: readonly string[];
+  readonly stop?: Stop;
 }
 
 export class StepBaselines {
@@ -121,6 +129,8 @@ export class StepBaselines {
     for (const site of uneven) this.uneven.add(site);
     for (const [at, step] of journey.steps.entries()) {
       step.unit = one.units[at] ?? step.unit;
+      const ids = new Set([one.ids[at], ...two.ids.slice(2 * at, 2 * at + 2)]);
+      step.hasOwnIds = step.inserts.length > 0 && ids.size === 3 && !ids.has("");
       for (const own of two.units.slice(2 * at, 2 * at + 2))
         for (const site of growth(step.unit, own).keys()) this.late.add(site);
     }
@@ -150,27 +160,29 @@ export class StepBaselines {
     return (await this.#reader.settled(this.quietMs, SETTLE_MS, this.#counts)).sums;
   }
 
-  /** The users take each step one after another, so they share data but never race. Returns what each request added. */
-  async #play({ steps }: Journey, count: number, pauseMs = 0): Promise<{ units: readonly Sums[]; stop?: Stop }> {
+  /** The users take each step one after another, so they share data but never race. */
+  async #play({ steps }: Journey, count: number, pauseMs = 0): Promise<Played> {
     const users = Array.from({ length: count }, (_, home) => new User(home));
     const units: Sums[] = [];
+    const ids: string[] = [];
     let before = await this.#reader.read();
     for (const step of steps) {
       for (const user of users) {
         const answer = await user.play(step, this.#transport);
         if (answer.is !== "recorded")
-          return { units, stop: { step, why: answerText(step, answer), lacksValue: answer.is === "unsent" } };
+          return { units, ids, stop: { step, why: answerText(step, answer), lacksValue: answer.is === "unsent" } };
         const after = await this.#reader.read();
         // Changes during a read come from the background work of an earlier request.
         const unit = isRead(step) ? new Map() : growth(before, after);
         // Checks only the first user, whose scheduled run leaves no work for the second user's.
         if (user === users[0] && this.#isIdle(step, unit))
-          return { units, stop: { step, why: "no longer adds its rows", isIdle: true } };
+          return { units, ids, stop: { step, why: "no longer adds its rows", isIdle: true } };
         units.push(unit);
+        ids.push(idsOf(step, answer.outcome));
         before = pauseMs > 0 && !isRead(step) ? await sleep(pauseMs).then(() => this.#reader.read()) : after;
       }
     }
-    return { units };
+    return { units, ids };
   }
 
   /** Whether the step no longer adds its rows. The service may treat the request as a repeat of the recorded one. */

@@ -1,6 +1,7 @@
 import { expect, test } from "vitest";
 import { randomOf } from "../../core/random.ts";
 import { answer } from "../../dev/testing/history-builder.ts";
+import { neutral } from "../../model/contracts/neutral.ts";
 import { Meter } from "../figures/meter.ts";
 import { StepTally } from "../figures/step-tally.ts";
 import type { Journey } from "./journey.ts";
@@ -22,6 +23,7 @@ test.each([
       nextJourney: () => ({ steps: [STEP] }) as unknown as Journey,
       meter: new Meter(),
       mix: { duplicates: 0, retries: 0, mismatches: 0 },
+      contract: neutral,
       random: randomOf(1),
       now: () => 1,
       stop: new AbortController(),

@@ -26,6 +26,8 @@ export interface Answer {
   readonly is: "recorded" | "early" | "refused" | "unknown" | "unsent";
 }
 
+export type Change = (one: HttpRequest) => HttpRequest;
+
 const UNSENT: Answer = { is: "unsent", outcome: { kind: "refused", reason: "no value" } };
 
 export class User {
@@ -38,12 +40,7 @@ export class User {
   }
 
   /** `away` is the offset from the user's own replica. */
-  async send(
-    step: JourneyStep,
-    transport: Transport,
-    away = 0,
-    change?: (one: HttpRequest) => HttpRequest,
-  ): Promise<Answer> {
+  async send(step: JourneyStep, transport: Transport, away = 0, change?: Change): Promise<Answer> {
     const request = requestFor(step.script, this.#values);
     if (request === null) return UNSENT;
     const received = await transport(this.#home + away, () => change?.(request) ?? request);
@@ -60,6 +57,11 @@ export class User {
     for (const [variable, value] of this.#values)
       if ("recorded" in variable) text = text.replace(variable.recorded, () => value);
     return text;
+  }
+
+  /** This user's idempotency key at a step that it has sent. */
+  keyOf({ script, key = "", keyHeaders: [header] }: JourneyStep): string {
+    return (header && requestFor(script, this.#values)?.headers[header]) ?? this.own(key);
   }
 
   /** Plays a step without duplicates and retries. */
@@ -88,7 +90,7 @@ function kindOf({ response, awaited }: JourneyStep, outcome: Outcome): Answer["i
   return awaited.every(([pointer, value]) => fieldText(outcome.body.text, pointer) === value) ? "recorded" : "early";
 }
 
-export function statusOf({ outcome }: Answer): number {
+export function statusOf({ outcome }: Pick<Answer, "outcome">): number {
   return outcome.kind === "responded" ? meantStatus(outcome) : 0;
 }
 

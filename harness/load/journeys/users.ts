@@ -13,9 +13,13 @@ import type { Mix } from "../load-plan.ts";
 import { NO_OPERATIONS, type OperationSpan } from "../operation-span.ts";
 import type { LoadClients } from "../shapes/running-load.ts";
 import { type Extra, extraAt, retryWaitMs, triesIn } from "../traffic/client-habits.ts";
+import { HeldRetries } from "../traffic/held-retries.ts";
 import type { Transport } from "../traffic/transport.ts";
 import { Books } from "./books.ts";
+import { withChanged } from "./changed-payloads.ts";
 import { isRead, type Journey, type JourneyStep } from "./journey.ts";
+import { haveSameIds, KeyEvidence } from "./key-evidence.ts";
+import { type KeyParts, OpenKeys } from "./open-keys.ts";
 import type { Stop } from "./step-baselines.ts";
 import { type Answer, answerText, polled, statusOf, User } from "./user.ts";
 
@@ -25,16 +29,12 @@ const TRIES = 6;
 const BUSY = [409, 423, 425];
 /** The statuses that indicate a lost session. A web page redirects to its login form. */
 const SIGNED_OUT = [302, 303, 401, 403];
-/** Limits for the final retries. They skip older keys, which the service may have forgotten. */
-const LAST_RETRIES = { count: 1_000, ageMicros: 180_000_000, withinMicros: 15_000_000 };
 
-interface Parts {
+interface Parts extends KeyParts {
   readonly nextJourney: () => Journey;
   readonly meter: Meter;
   readonly mix: Mix;
   readonly random: Random;
-  readonly now: () => Micros;
-  readonly stop: AbortController;
 }
 
 interface Visit {
@@ -50,16 +50,20 @@ interface Visit {
   hasStray: boolean;
   /** A request of the current step may have taken effect. */
   hasReached: boolean;
-  /** A request of the current step got the recorded response. */
-  isDone: boolean;
+  /** The first request of the current step that got the recorded response. */
+  success?: Answer | undefined;
 }
 
 export class Users implements LoadClients {
   readonly books = new Books();
+  readonly held = new HeldRetries();
+  readonly keys = new KeyEvidence();
   /**
    * For each step: how many users stopped at an unexpected response that no earlier failed request explains, and why.
    */
   readonly refused = new Map<JourneyStep, Stop & { count: number }>();
+  /** How many changed payloads each step got. */
+  readonly changed = new Map<JourneyStep, number>();
   /** Set if the service refused the latest user of `sendPlain`, probably because its seed data has run out. */
   ranOut: Stop | undefined;
   /** How many users stopped because the service no longer knew their credentials. */
@@ -67,13 +71,14 @@ export class Users implements LoadClients {
   abandonedAt = Infinity;
   usualMs = Infinity;
   readonly #parts: Parts;
-  readonly #unresolved: { user: User; step: JourneyStep; next: JourneyStep | undefined; begunAt: Micros }[] = [];
+  readonly #open: OpenKeys;
   readonly #turns = new Map<JourneyStep, number>();
   #count = 0;
   #active = 0;
 
   constructor(parts: Parts) {
     this.#parts = parts;
+    this.#open = new OpenKeys(parts, this.books, this.keys);
     setMaxListeners(0, parts.stop.signal);
   }
 
@@ -102,27 +107,21 @@ export class Users implements LoadClients {
     while (this.#active > 0) await sleep(20);
   }
 
-  /**
-   * Retries the most recent keyed requests that never got a final response. Each success narrows the expected range of
-   * the sums.
-   */
+  /** Retries the keys without a final response, and waits for those that are locked. Call it when the service is idle. */
   async finish(transport: Transport): Promise<void> {
-    const { now, stop } = this.#parts;
-    const endAt = now() + LAST_RETRIES.withinMicros;
+    await this.retryOpenKeys(transport);
+    await this.#whileActive(this.#open.outwait(transport));
+  }
+
+  retryOpenKeys(transport: Transport): Promise<void> {
+    return this.#whileActive(this.#open.retry(transport));
+  }
+
+  async #whileActive(work: Promise<void>): Promise<void> {
     this.#active += 1;
-    for (const one of [...this.#unresolved]) {
-      const { user, step, next, begunAt } = one;
-      if (stop.signal.aborted || now() > endAt || now() - begunAt > LAST_RETRIES.ageMicros) continue;
-      const counts = this.books.of(step);
-      counts.repeats += 1;
-      if ((await user.send(step, transport)).is !== "recorded") continue;
-      // Removes only resolved keys. The others stay for the next call of `finish`.
-      this.#unresolved.splice(this.#unresolved.indexOf(one), 1);
-      counts.open -= 1;
-      counts.done += 1;
-      if (next) this.books.of(next).unsent += 1;
-    }
-    this.#active -= 1;
+    await work.finally(() => {
+      this.#active -= 1;
+    });
   }
 
   get unfinished(): OperationSpan {
@@ -132,7 +131,7 @@ export class Users implements LoadClients {
   async #visit(who: Pick<Visit, "user" | "transport" | "tally" | "dueAt">) {
     const { now, stop, nextJourney } = this.#parts;
     const [{ steps }, begunAt] = [nextJourney(), now()];
-    const visit: Visit = { ...who, sent: 0, hasStray: false, hasReached: false, isDone: false };
+    const visit: Visit = { ...who, sent: 0, hasStray: false, hasReached: false };
     this.#active += 1;
     try {
       for (const [at, step] of steps.entries()) {
@@ -146,8 +145,7 @@ export class Users implements LoadClients {
         if (isDone && next && mayGoOn) continue;
         if (isDone && next) this.books.of(next).unsent += 1;
         if (!isDone && visit.hasReached && step.hasKey && step.isOnce)
-          this.#unresolved.push({ user: who.user, step, next, begunAt });
-        if (this.#unresolved.length > LAST_RETRIES.count) this.#unresolved.shift();
+          this.#open.add({ user: who.user, step, next, begunAt, last: answer });
         const isWhole = isDone && !next;
         if (isWhole) this.usualMs = Math.min(this.usualMs, (now() - begunAt) / 1000);
         if (!isWhole) this.abandonedAt = Math.min(this.abandonedAt, begunAt);
@@ -163,7 +161,7 @@ export class Users implements LoadClients {
     const { meter, now, stop } = this.#parts;
     const { tally } = visit;
     const extra = tally && step.isOnce ? this.#extraFor(step) : null;
-    [visit.sent, visit.hasStray, visit.hasReached, visit.isDone] = [0, false, false, false];
+    [visit.sent, visit.hasStray, visit.hasReached, visit.success] = [0, false, false, undefined];
     if (tally) tally.partOf(step.route).operations += 1;
     const first = polled(() => this.#untilFinal(step, visit), stop.signal);
     const second = extra === "duplicate" ? await this.#send(step, visit, 1) : undefined;
@@ -173,8 +171,13 @@ export class Users implements LoadClients {
     if (answer.is === "recorded") {
       const present = meter.steps.at(-1);
       if (tally && present && now() <= present.until) present.partOf(step.route).completed += 1;
-      if (extra === "retry") await this.#send(step, visit, 1);
+      if (extra !== "duplicate" && visit.sent > 1) this.keys.note("retried", step, visit.user, answer.outcome);
+      const held = tally && step.isOnce && step.hasKey ? this.held.join() : undefined;
+      if (held) await held;
+      if (held || extra === "retry") await this.#send(step, visit, 1);
+      if (extra === "mismatch") await this.#sendChanged(step, visit, answer);
     } else if (tally && (answer.is === "early" || (answer.is === "refused" && visit.sent === 1))) {
+      this.keys.noteFirstRefusal(step, answer.outcome);
       const known = this.refused.get(step) ?? { step, why: answerText(step, answer), count: 0 };
       this.refused.set(step, { ...known, count: known.count + 1 });
     }
@@ -182,14 +185,25 @@ export class Users implements LoadClients {
   }
 
   /**
-   * The first two users of each step always send a duplicate and a retry, so that a short load does not depend on
-   * chance.
+   * The first three users of each step always send a duplicate, a retry, and a changed payload, so that a short load
+   * does not depend on chance.
    */
   #extraFor(step: JourneyStep): Extra {
     const { mix, random } = this.#parts;
     const turn = this.#turns.get(step) ?? 0;
     this.#turns.set(step, turn + 1);
-    return extraAt([0, mix.duplicates][turn] ?? random.next() * 100, mix);
+    return extraAt([0, mix.duplicates, mix.duplicates + mix.retries][turn] ?? random.next() * 100, mix);
+  }
+
+  /** Sends the used key with another payload. The changed field goes round, because a service may compare only some. */
+  async #sendChanged(step: JourneyStep, visit: Visit, first: Answer): Promise<void> {
+    const turn = this.changed.get(step) ?? 0;
+    const field = step.changeable[turn % step.changeable.length];
+    if (field === undefined) return;
+    this.changed.set(step, turn + 1);
+    const { is, outcome } = await this.#send(step, visit, 1, field);
+    if (is === "recorded" && haveSameIds(step, outcome, first.outcome))
+      this.keys.note("replayed", step, visit.user, outcome, field);
   }
 
   async #untilFinal(step: JourneyStep, visit: Visit): Promise<Answer> {
@@ -199,15 +213,15 @@ export class Users implements LoadClients {
       const answer = await this.#send(step, visit, count - 1);
       const isBusy = step.hasKey && answer.is === "refused" && visit.sent > 1 && BUSY.includes(statusOf(answer));
       const mayRetry = step.isOnce || isRead(step) || !visit.hasReached;
-      if ((answer.is !== "unknown" && !isBusy) || !mayRetry || count === tries || visit.isDone) return answer;
+      if ((answer.is !== "unknown" && !isBusy) || !mayRetry || count === tries || visit.success) return answer;
       const waitMs = retryWaitMs(count, answer.outcome, random);
       if (waitMs === null) return answer;
       await sleep(waitMs, undefined, { signal: stop.signal }).catch(() => undefined);
-      if (stop.signal.aborted || visit.isDone) return answer;
+      if (stop.signal.aborted || visit.success) return answer;
     }
   }
 
-  async #send(step: JourneyStep, visit: Visit, away: number): Promise<Answer> {
+  async #send(step: JourneyStep, visit: Visit, away: number, field?: string): Promise<Answer> {
     const { meter, now } = this.#parts;
     const { user, transport, tally, dueAt: from = now() } = visit;
     const counts = this.books.of(step);
@@ -215,16 +229,20 @@ export class Users implements LoadClients {
     visit.dueAt = undefined;
     if (visit.sent++ > 0 && step.isOnce) counts.repeats += 1;
     meter.inFlight += 1;
-    const answer = await user.send(step, transport, away);
+    const answer = await user.send(step, transport, away, field === undefined ? undefined : withChanged(field));
     meter.inFlight -= 1;
     const [{ outcome, is }, status, at] = [answer, statusOf(answer), now()];
     const hasFailed = is === "unknown" && (status === 0 || status >= 500 || isShed(outcome));
-    visit.isDone ||= is === "recorded";
+    if (is === "recorded") {
+      this.keys.noteSuccess(step, user, answer, visit.success, field);
+      visit.success ??= answer;
+    }
     visit.hasStray ||= outcome.kind === "indeterminate";
     visit.hasReached ||= outcome.kind !== "refused";
     if (hasFailed) counts.failed += 1;
     if (outcome.kind === "refused") meter.noteRefusal(outcome.reason);
-    const isOfRepeat = visit.sent > 1 && (status === step.repeat?.status || BUSY.includes(status));
+    const isOfRepeat =
+      visit.sent > 1 && (field !== undefined || status === step.repeat?.status || BUSY.includes(status));
     // An unknown code for a duplicate most likely says "in progress".
     const mayBeBusy = visit.sent > 1 && outcome.kind === "responded" && outcome.learned?.isAssumed === true;
     const [isError, wasShed] = [

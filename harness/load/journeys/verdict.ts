@@ -5,7 +5,6 @@
 
 import { counted } from "../../core/counted.ts";
 import { grouped } from "../../core/grouped.ts";
-import { shellWord } from "../../core/shell-word.ts";
 import { isListed, isPattern } from "../../model/run/writes.ts";
 import { acknowledgedEffectExists } from "../../operations/judge/invariants/acknowledged-effect-exists.ts";
 import { atMostOneEffect } from "../../operations/judge/invariants/at-most-one-effect.ts";
@@ -13,10 +12,13 @@ import { type Findings, NO_FINDINGS, NO_REQUESTS } from "../judging/findings.ts"
 import type { LoadViolation } from "../report/load-report.ts";
 import type { Books } from "./books.ts";
 import { isRead, type JourneyStep, routesOf } from "./journey.ts";
+import type { Sighting } from "./key-evidence.ts";
+import { keyFindings } from "./key-findings.ts";
 import { lostInBursts, playBurst } from "./lost-in-bursts.ts";
 import { onsetOf, type RateReading } from "./onset.ts";
 import type { ReadyJourneys } from "./ready-journeys.ts";
 import { QUIET_MS } from "./step-baselines.ts";
+import { causeOf } from "./sum-cause.ts";
 import { findingText, mayStillHide, type SumFinding, sumFindings } from "./sum-findings.ts";
 import { growth, type Site, type Sums } from "./sums.ts";
 
@@ -28,6 +30,7 @@ const SHOWN_MAX = 4;
 
 export interface Counts {
   readonly books: Books;
+  readonly sightings?: readonly Sighting[];
   readonly before: Sums;
   readonly hasFaults: boolean;
 }
@@ -161,7 +164,15 @@ export async function verdictOf(ready: ReadyJourneys, ended: Ended): Promise<Ver
     ],
     watched: limits.watched,
   };
-  return { findings, notes: excused("note"), details: limits.details };
+  return {
+    findings: withKeys(findings, await keyFindings(ready, ended.sightings ?? [])),
+    notes: excused("note"),
+    details: limits.details,
+  };
+}
+
+function withKeys(findings: Findings, { violations, gaps }: Findings): Findings {
+  return { ...findings, violations: [...findings.violations, ...violations], gaps: [...findings.gaps, ...gaps] };
 }
 
 /**
@@ -265,7 +276,7 @@ function limitsOf({ changes, reader, roles, plays, journeys, stage }: ReadyJourn
 function violationsOf(
   found: readonly SumFinding[],
   ready: ReadyJourneys,
-  { earlier, readings }: Ended,
+  { earlier, readings, sightings = [] }: Ended,
 ): readonly LoadViolation[] {
   const worst = (["twice", "lost"] as const).find((harm) => found.some((one) => one.harm === harm));
   return [...grouped(found, ({ harm }) => harm ?? worst)].map(([harm, own]) => {
@@ -277,6 +288,7 @@ function violationsOf(
     const when = `${text}. ${harm === "twice" && rate === undefined ? beginningText(names, earlier) : ""}`;
     const overwritten = own.flatMap(({ isOverwritten, site }) => (isOverwritten ? site.name : [])).join(", ");
     const how = overwritten && `All row counts are right, so updates of ${overwritten} were probably lost in a race. `;
+    const { cause, key } = causeOf(own, harm === "twice" ? sightings : [], ready);
     return {
       invariant: id,
       statement,
@@ -285,10 +297,11 @@ function violationsOf(
       count: Math.max(...own.map((one) => (one.harm === harm ? one.count : 0))),
       ...(rate !== undefined && { beganAtRate: rate }),
       atMs: ready.stage.now() / 1000,
-      message: `${own.slice(0, SHOWN_MAX).map(findingText).join("; ")}${more}. ${how}${when}${causeOf(own, ready)}`,
+      message: `${own.slice(0, SHOWN_MAX).map(findingText).join("; ")}${more}. ${how}${when}${cause}`,
       expected,
       actual,
       ...NO_REQUESTS,
+      key,
     };
   });
 }
@@ -298,33 +311,4 @@ function beginningText(names: readonly string[], earlier: Ended["earlier"]): str
   if (earlier === undefined || names.length === 0) return "";
   const hasBegun = earlier.some(({ site }) => names.includes(site.name));
   return hasBegun ? "It began before the overload. " : "It showed only after the overload. ";
-}
-
-/**
- * Names the likely cause. A sum identifies no request, so this suspects the routes that change most of the wrong sums.
- */
-function causeOf(found: readonly SumFinding[], { reader }: ReadyJourneys): string {
-  const again = found.flatMap(({ steps, site }) =>
-    steps.filter((one) => one.isOnce && one.repeat?.adds.has(site.name)),
-  );
-  const all = [
-    ...grouped(
-      found.flatMap(({ steps }) => steps),
-      (step) => step,
-    ).values(),
-  ];
-  const most = Math.max(...all.map(({ length }) => length));
-  const routes = routesOf(again.length > 0 ? again : all.filter(({ length }) => length === most).flat());
-  const cause =
-    again.length > 0
-      ? `A repeat of ${routes.join(" and of ")} runs again`
-      : `That is the work of ${routes.join(" or ") || "a job"}`;
-  // Extra calls alone mean new provider keys: a mock executes each key once, and a request that ran again would have
-  // added rows too.
-  const hasNewKeys = found.every(
-    ({ site, harm }) => site.kind === "calls" && harm === "twice" && !reader.keyless.has(site.name),
-  );
-  const keys = hasNewKeys ? ". Each executed call had another key, so the service repeats a call with a new key" : "";
-  const flag = routes.length === 1 ? `, and add --route ${shellWord(routes.join())}` : "";
-  return `${cause}${keys}. To find the steps and a repair, give the same target to \`idemproof run\`${flag}`;
 }

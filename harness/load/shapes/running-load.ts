@@ -13,7 +13,8 @@ import type { Clients } from "../traffic/clients.ts";
 import type { Sent, TrafficParts } from "../traffic/operation.ts";
 import type { Replicas, Transport } from "../traffic/transport.ts";
 
-export interface LoadClients extends Pick<Clients, "start" | "settled" | "finish" | "unfinished" | "abandonedAt"> {
+export interface LoadClients
+  extends Pick<Clients, "start" | "settled" | "finish" | "unfinished" | "abandonedAt" | "held"> {
   /** If the operation has several requests, `latencyMs` is the latency of one. */
   sendPlain(
     transport: Transport,

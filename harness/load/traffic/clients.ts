@@ -12,6 +12,7 @@ import type { LoadPlan } from "../load-plan.ts";
 import { joinedSpan, NO_OPERATIONS, type OperationSpan } from "../operation-span.ts";
 import { AcceptedJobs } from "./accepted-jobs.ts";
 import { extraAt, retryWaitMs, triesIn } from "./client-habits.ts";
+import { HeldRetries } from "./held-retries.ts";
 import { Operation, type OperationParts, type Sent, type TrafficParts } from "./operation.ts";
 import type { MixedOperation } from "./operation-mix.ts";
 import type { Transport } from "./transport.ts";
@@ -29,6 +30,7 @@ const LATE_MS_MAX = 1_000;
 const PAYABLE_MICROS = 100_000_000;
 
 export class Clients {
+  readonly held = new HeldRetries();
   readonly #unresolved: UnresolvedKeys;
   /** Operations whose clients are still at work. */
   readonly #active = new Set<Operation>();
@@ -140,7 +142,10 @@ export class Clients {
     }
     await first;
     if (followUps !== null) await followUps.send();
-    if (!operation.hasSucceeded || extra === null) return;
+    if (!operation.hasSucceeded) return;
+    const held = this.held.join();
+    if (held && (await held.then(() => this.#wait(operation, 0)))) await operation.send(transport, "plain");
+    if (extra === null) return;
     const kind = extra === "retry" ? "plain" : "mismatch";
     if (kind === "mismatch" && !operation.canMismatch) return;
     if (!(await this.#wait(operation, this.#waits.next() * this.#lateMsMax(operation)))) return;

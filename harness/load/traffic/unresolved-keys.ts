@@ -3,18 +3,12 @@
  * overload has left stuck, or with a stored refusal.
  */
 
-import { hasLongLease } from "../../model/run/retry-policy.ts";
 import { contractOf } from "../../model/target/target.ts";
 import { mayStoreErrors } from "../../operations/judge/evidence/excuses/errors.ts";
-import { askUntilFinal } from "../../operations/run/sending/retrying-client.ts";
+import { retryAfterLoad, SAMPLE_MAX } from "./last-retries.ts";
 import type { Operation, TrafficParts } from "./operation.ts";
 import type { RequestResult } from "./request-result.ts";
 import type { Transport } from "./transport.ts";
-
-/** The sample size for each kind of last response. Each sampled operation keeps its window open. */
-const SAMPLE_MAX = 8;
-/** How long a client retries if the lease is long, or not documented. */
-const RETRY_MS_MAX = 6_000;
 
 type IsRemembered = (operation: Operation) => boolean;
 
@@ -31,7 +25,7 @@ export class UnresolvedKeys {
     this.#isRemembered = isRemembered;
   }
 
-  /** Adds the operation to the sample. A full sample drops its oldest operation. */
+  /** Adds the operation to the sample, which keeps its window open. A full sample drops its oldest operation. */
   add(operation: Operation, last: RequestResult): void {
     const sample = this.#samples.get(last) ?? new Set();
     this.#samples.set(last, sample);
@@ -69,14 +63,11 @@ export class UnresolvedKeys {
     const { target, now } = this.#parts.stage;
     const { file } = target;
     const contract = contractOf(target, operation.mixed.name);
-    const isWaitKnown =
-      (contract.leaseMs !== "undocumented" && !hasLongLease(contract)) || file.patienceMs !== undefined;
     operation.step = null;
-    return askUntilFinal({
+    return retryAfterLoad({
       contract,
       slowMs: file.operations[operation.mixed.name]?.slow?.ms ?? null,
       patienceMs: file.patienceMs,
-      ...(!isWaitKnown && { limitMs: RETRY_MS_MAX }),
       now,
       signal,
       send: async () => {
