@@ -10,12 +10,14 @@ import { openFailpoints } from "./failpoints.ts";
 import type { FingerprintVersion } from "./idempotency/fingerprint.ts";
 import { idempotency } from "./idempotency/plugin.ts";
 import { PROBLEM_TYPE, Problem, problemBody } from "./idempotency/problem.ts";
+import type { Processor } from "./idempotency/processor.ts";
 import type { Steps, Way } from "./idempotency/steps.ts";
 import { parseJson } from "./json.ts";
 import { labNote, labWorkMs, openLab } from "./lab.ts";
 import { registerOrders } from "./orders/routes.ts";
 import { registerPayments } from "./payments/routes.ts";
-import type { Processor } from "./processor/exchange.ts";
+import { askProcessor } from "./processor/ask.ts";
+import { callProcessor } from "./processor/call.ts";
 import type { KeyStore } from "./settings.ts";
 
 export interface AppOptions {
@@ -98,7 +100,8 @@ export async function buildApp(options: AppOptions): Promise<FastifyInstance> {
     cleanUpEveryMs,
     fingerprintVersion,
     processor,
-    ...(steps ? { steps } : {}),
+    callerOf: ({ caller }) => caller,
+    steps: { call: callProcessor, ask: askProcessor, ...steps },
   });
   const workMs = ({ headers }: FastifyRequest): number => options.workMs + (lab ? labWorkMs(headers) : 0);
   const note = ({ headers }: FastifyRequest): string => (lab ? labNote(headers) : "");

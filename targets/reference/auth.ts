@@ -2,6 +2,12 @@
 import type { FastifyInstance } from "fastify";
 import { Problem } from "./idempotency/problem.ts";
 
+declare module "fastify" {
+  interface FastifyRequest {
+    caller: string;
+  }
+}
+
 export function authenticate(app: FastifyInstance, callers: Readonly<Record<string, string>>): void {
   app.decorateRequest("caller", "");
   app.addHook("onRequest", async (request) => {

@@ -12,12 +12,12 @@ import type { FastifyInstance, FastifyRequest } from "fastify";
 import type { Pool } from "pg";
 import { book } from "./charges/charge.ts";
 import { type EffectInTransaction, inTransaction } from "./idempotency/complete.ts";
+import type { Json } from "./idempotency/json-value.ts";
 import { Problem } from "./idempotency/problem.ts";
-import type { Json } from "./json.ts";
+import type { Processor } from "./idempotency/processor.ts";
 import { type Order, orderOf } from "./orders/order.ts";
 import { place } from "./orders/routes.ts";
 import { callProcessor } from "./processor/call.ts";
-import type { Processor } from "./processor/exchange.ts";
 
 declare module "fastify" {
   interface FastifyContextConfig {

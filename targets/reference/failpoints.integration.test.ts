@@ -1,6 +1,6 @@
 import { randomUUID } from "node:crypto";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import type { Phase } from "./failpoints.ts";
+import type { Phase } from "./idempotency/phases.ts";
 import { Charging, chargeOf, ONCE, watched } from "./testing/charging.ts";
 import { promised } from "./testing/service.ts";
 

@@ -8,23 +8,7 @@ import { request as httpRequest, type IncomingMessage } from "node:http";
 import { json } from "node:stream/consumers";
 import { setTimeout as sleep } from "node:timers/promises";
 import type { FastifyInstance } from "fastify";
-
-export const PHASES = [
-  "before-claim",
-  "taking-over",
-  "claimed",
-  "intent-recorded",
-  "downstream-called",
-  "outcome-recorded",
-  "before-effect",
-  "before-completion",
-  "before-commit",
-  "committed",
-  "replaying",
-  "reconciling",
-] as const;
-
-export type Phase = (typeof PHASES)[number];
+import { observePhases, type Phase } from "./idempotency/phases.ts";
 
 export interface Failpoints {
   readonly url: string;
@@ -47,6 +31,8 @@ type Directive =
 const watched = new AsyncLocalStorage<Watched>();
 
 class FailpointError extends Error {}
+
+observePhases(failpoint);
 
 /** Must be called before the key layer adds its hooks. */
 export function openFailpoints(app: FastifyInstance, failpoints: Failpoints): void {

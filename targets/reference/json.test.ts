@@ -1,6 +1,7 @@
 import { expect, test } from "vitest";
 import { canonical } from "./idempotency/fingerprint.ts";
-import { JsonError, JsonNumber, parseJson } from "./json.ts";
+import { JsonNumber } from "./idempotency/json-value.ts";
+import { JsonError, parseJson } from "./json.ts";
 
 const refused = (text: string): boolean => {
   try {

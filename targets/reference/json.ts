@@ -6,23 +6,10 @@
  * fingerprinted one.
  */
 import { visit } from "jsonc-parser";
+import { type Json, JsonNumber } from "./idempotency/json-value.ts";
 
 /** Deeper than any order, and far from the limit of the stack. */
 const DEPTH_MAX = 32;
-
-/** A number as it was written. */
-export class JsonNumber {
-  readonly text: string;
-
-  constructor(text: string) {
-    this.text = text;
-  }
-}
-
-export type Json = null | boolean | string | JsonNumber | readonly Json[] | JsonObject;
-export interface JsonObject {
-  readonly [name: string]: Json;
-}
 
 export class JsonError extends Error {
   /** Fastify responds with this status. */

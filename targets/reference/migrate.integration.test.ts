@@ -20,7 +20,10 @@ test("four replicas that start together on an empty database apply every migrati
   // This lease is shorter than any migration, but must not end the session that migrates.
   const pools = Array.from({ length: 4 }, () => openPool({ databaseUrl: url, poolSize: 1, leaseMs: 1 }));
   await Promise.all(pools.map((pool) => migrate(pool, MIGRATIONS)));
-  const names = (await readdir(MIGRATIONS)).sort();
+  const names = (await Promise.all(MIGRATIONS.map((one) => readdir(one))))
+    .flat()
+    .filter((name) => name.endsWith(".sql"))
+    .sort();
   const books = new pg.Pool({ connectionString: url });
   const applied = async () => (await books.query("select name from migrations order by name")).rows;
   expect(names.length).toBeGreaterThan(0);
@@ -35,7 +38,7 @@ test("a failed migration reports its own error, and the earlier ones are rolled 
   const directory = await mkdtemp(join(tmpdir(), "migrations-"));
   await writeFile(join(directory, "001_good.sql"), "create table good ()");
   await writeFile(join(directory, "002_bad.sql"), "create table bad (no such thing)");
-  await expect(migrate(pool, directory)).rejects.toThrow(/type "such" does not exist|syntax error/);
+  await expect(migrate(pool, [directory])).rejects.toThrow(/type "such" does not exist|syntax error/);
   const { rows } = await pool.query("select to_regclass('good') as good, to_regclass('migrations') as migrations");
   expect(rows).toEqual([{ good: null, migrations: null }]);
   await rm(directory, { recursive: true });
@@ -46,7 +49,7 @@ test("if the connection is lost during a migration, the start fails with that er
   const pool = openPool({ databaseUrl: await database.empty(), poolSize: 1, leaseMs: 1_000 });
   const directory = await mkdtemp(join(tmpdir(), "migrations-"));
   await writeFile(join(directory, "001_suicide.sql"), "select pg_terminate_backend(pg_backend_pid())");
-  await expect(migrate(pool, directory)).rejects.toMatchObject({ code: "57P01" });
+  await expect(migrate(pool, [directory])).rejects.toMatchObject({ code: "57P01" });
   await rm(directory, { recursive: true });
   await pool.end();
 });

@@ -1,9 +1,11 @@
 /** Reconciles held keys again and again until the process gets a signal to end. */
 import { setTimeout as sleep } from "node:timers/promises";
 import { book } from "./charges/charge.ts";
+import { failpointOf } from "./failpoints.ts";
 import { type ReconcileOptions, type ReconcilerSteps, reconcile } from "./idempotency/reconcile.ts";
 import { MIGRATIONS, migrate } from "./migrate.ts";
 import { openPool } from "./pool.ts";
+import { askProcessor } from "./processor/ask.ts";
 import { reconcilerSettingsOf } from "./settings.ts";
 
 export async function reconcileRegularly(steps?: Partial<ReconcilerSteps>): Promise<void> {
@@ -14,17 +16,18 @@ export async function reconcileRegularly(steps?: Partial<ReconcilerSteps>): Prom
   // This process may start before the service.
   await migrate(pool, MIGRATIONS);
   const { reconcileEveryMs: everyMs, reconcileTries: triesMax, failpointsUrl, replica } = settings;
+  const failpoints = failpointsUrl === null ? null : { url: failpointsUrl, replica: replica || "reconciler" };
   const options: ReconcileOptions = {
     ...settings,
     pool,
     everyMs,
     triesMax,
     processor: { url: settings.processorUrl, timeoutMs: settings.processorTimeoutMs },
-    failpoints: failpointsUrl === null ? null : { url: failpointsUrl, replica: replica || "reconciler" },
+    onTaken: (key) => failpointOf(failpoints, key, "reconciling"),
     effect: (intent) => (transaction, outcome) => book(transaction, intent, outcome),
     onError: (error) => console.error("a key could not be reconciled:", error),
     signal: stop.signal,
-    ...(steps ? { steps } : {}),
+    steps: { ask: askProcessor, ...steps },
   };
   while (!stop.signal.aborted) {
     // If the database is down, it may be up again in the next round.

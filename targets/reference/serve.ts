@@ -5,10 +5,10 @@ import "./navigator.ts";
 import type { Pool } from "pg";
 import { buildApp } from "./app.ts";
 import { cleanUp } from "./idempotency/clean-up.ts";
-import { periodMsOf } from "./idempotency/partitioned/partitions.ts";
-import { partitionedSteps } from "./idempotency/partitioned/steps.ts";
 import type { Steps } from "./idempotency/steps.ts";
 import { MIGRATIONS, migrate } from "./migrate.ts";
+import { periodMsOf } from "./partitioned-keys/partitions.ts";
+import { partitionedSteps } from "./partitioned-keys/steps.ts";
 import { openPool } from "./pool.ts";
 import { type Settings, settingsOf } from "./settings.ts";
 

@@ -1,11 +1,11 @@
 /** Decides what a request with a key may do: execute the operation, get the stored response, or be refused. */
 import type { FastifyReply } from "fastify";
 import type { Pool } from "pg";
-import { failpoint } from "../failpoints.ts";
-import type { Json } from "../json.ts";
 import { ClaimLost } from "./complete.ts";
 import type { Decision } from "./decide.ts";
 import { type FingerprintVersion, versionOf } from "./fingerprint.ts";
+import type { Json } from "./json-value.ts";
+import { reached } from "./phases.ts";
 import { Problem } from "./problem.ts";
 import type { Claim, Durations, KeyIdentity, KeyRecord, StoredAnswer } from "./record.ts";
 import { inFlight } from "./refusals.ts";
@@ -59,7 +59,7 @@ async function claimOrStoredAnswer(options: KeyOptions, request: KeyedRequest): 
     // The takeover failed, and the token is still the same: the holder is completing the record at this moment.
     if (record.fencingToken === seenToken) throw inFlight(0);
     seenToken = record.fencingToken;
-    await failpoint("taking-over");
+    await reached("taking-over");
     const claim = await steps.takeOver(pool, identity, record, requestHash, options);
     if (claim !== null) return claim;
   }
@@ -106,7 +106,7 @@ async function answer(
       throw problem;
     }
     case "replay":
-      await failpoint("replaying");
+      await reached("replaying");
       if (record.answer === null) throw new Error("A completed record has no response");
       send(reply.header(REPLAYED_HEADER, "true"), steps.replay(record.answer));
       return;

@@ -3,7 +3,7 @@
  * replaced updates no row, and its effect is rolled back.
  */
 import type { Pool, PoolClient } from "pg";
-import { failpoint } from "../failpoints.ts";
+import { reached } from "./phases.ts";
 import type { Claim, StoredAnswer } from "./record.ts";
 import { OpenTransaction } from "./transaction.ts";
 
@@ -50,7 +50,7 @@ export async function inTransaction<Result>(
   try {
     await transaction.client.query(begin);
     const result = await work(transaction.client);
-    await failpoint("before-commit");
+    await reached("before-commit");
     await transaction.commit();
     return result;
   } catch (error) {

@@ -8,13 +8,11 @@
  */
 import { createHash } from "node:crypto";
 import type { Pool, PoolClient } from "pg";
-import { failpoint } from "../failpoints.ts";
-import type { JsonObject } from "../json.ts";
-import type { AskResult } from "../processor/ask.ts";
-import type { CallResult } from "../processor/call.ts";
-import type { Processor } from "../processor/exchange.ts";
 import { ClaimLost, type EffectInTransaction } from "./complete.ts";
+import type { JsonObject } from "./json-value.ts";
+import { reached } from "./phases.ts";
 import { Problem } from "./problem.ts";
+import type { AskResult, CallResult, Processor } from "./processor.ts";
 import type { Claim, Intent, KeyIdentity, Outcome, StoredAnswer } from "./record.ts";
 
 /** The steps of an operation that calls the processor. They can be replaced, like all others. */
@@ -65,7 +63,7 @@ async function outcomeOf(surroundings: Surroundings, claim: Claim, intent: Inten
   switch (progress.point) {
     case "claimed": {
       const downstreamKey = await steps.recordIntent(pool, claim, intent, leaseMs);
-      await failpoint("intent-recorded");
+      await reached("intent-recorded");
       return holding(() => callAndRecord(surroundings, claim, { ...intent, downstreamKey }));
     }
     case "intent-recorded": {
@@ -82,7 +80,7 @@ async function callAndRecord(surroundings: Surroundings, claim: Claim, intent: I
   const { pool, steps, processor, leaseMs } = surroundings;
   await steps.renew(pool, claim, leaseMs);
   const result = await steps.call(processor, intent.downstreamKey, intent.fields);
-  await failpoint("downstream-called");
+  await reached("downstream-called");
   switch (result.kind) {
     case "decided":
       return recorded(surroundings, claim, result.outcome);
@@ -102,22 +100,22 @@ async function askAndRecord(surroundings: Surroundings, claim: Claim, intent: In
   const { steps, processor } = surroundings;
   const result = await steps.ask(processor, intent.downstreamKey);
   if (result.kind === "not-found") return callAndRecord(surroundings, claim, intent);
-  await failpoint("downstream-called");
+  await reached("downstream-called");
   if (result.kind === "unknown") throw new OutcomeUnknown(result.reason);
   return recorded(surroundings, claim, result.outcome);
 }
 
 async function recorded({ pool, steps }: Surroundings, claim: Claim, outcome: Outcome): Promise<Outcome> {
   await steps.recordOutcome(pool, claim, outcome);
-  await failpoint("outcome-recorded");
+  await reached("outcome-recorded");
   return outcome;
 }
 
-/** This failpoint is not in the step, so that a target that replaces the step keeps it. */
+/** This phase is not in the step, so that a service that replaces the step keeps it. */
 function beforeCompletion(outcome: Outcome, effect: EffectOfOutcome): EffectInTransaction {
   return async (transaction) => {
     const answer = await effect(transaction, outcome);
-    await failpoint("before-completion");
+    await reached("before-completion");
     return answer;
   };
 }

@@ -4,7 +4,7 @@
  * amount, but 9007199254740993 and 9007199254740992 are not.
  */
 import { createHash } from "node:crypto";
-import { type Json, JsonNumber } from "../json.ts";
+import { type Json, JsonNumber } from "./json-value.ts";
 
 /** All algorithms that were ever used. Never change one; add a new one instead. */
 export const FINGERPRINT_VERSIONS = [1, 2] as const;
@@ -37,6 +37,7 @@ export function versionOf(fingerprint: string): FingerprintVersion {
 
 export function canonical(value: Json): string {
   if (value instanceof JsonNumber) return canonicalNumber(value.text);
+  if (typeof value === "number") return canonicalNumber(String(value));
   if (Array.isArray(value)) return `[${value.map(canonical).join(",")}]`;
   if (typeof value !== "object" || value === null) return JSON.stringify(value);
   const members = Object.entries(value as Record<string, Json>)

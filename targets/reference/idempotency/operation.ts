@@ -3,9 +3,9 @@
  * completes.
  */
 import type { FastifyReply } from "fastify";
-import type { Json, JsonObject } from "../json.ts";
 import type { EffectInTransaction } from "./complete.ts";
 import type { EffectOfOutcome } from "./downstream.ts";
+import type { Json, JsonObject } from "./json-value.ts";
 import { Problem } from "./problem.ts";
 import type { Claim } from "./record.ts";
 import type { Way } from "./steps.ts";
@@ -13,9 +13,9 @@ import type { Way } from "./steps.ts";
 export interface IdempotentRoute {
   /**
    * Returns every field that decides the outcome, with defaults and in normalised form. Throws a `Problem` for an
-   * invalid body; that response is stored like any other.
+   * invalid body; that response is stored like any other. Default: the whole body.
    */
-  fields(body: Json): Json;
+  fields?(body: Json): Json;
   /** Default: two transactions, the only mode for an operation that calls a processor. */
   readonly way?: Way;
 }
@@ -42,7 +42,6 @@ declare module "fastify" {
     idempotency?: IdempotentRoute;
   }
   interface FastifyRequest {
-    caller: string;
     operation: Operation | null;
     claim: Claim | null;
   }
@@ -53,7 +52,7 @@ declare module "fastify" {
  * fields of a valid body. A request without a body claims no key, because nothing would identify its retry.
  */
 export function fieldsOf(
-  { fields }: IdempotentRoute,
+  { fields = (whole) => whole }: IdempotentRoute,
   body: Json | undefined,
 ): { readonly fields: Json; readonly invalid: Problem | null } {
   try {

@@ -10,24 +10,27 @@
 import type { FastifyPluginAsync, FastifyReply, FastifyRequest } from "fastify";
 import plugin from "fastify-plugin";
 import type { Pool } from "pg";
-import { failpoint } from "../failpoints.ts";
-import type { Json } from "../json.ts";
-import type { Processor } from "../processor/exchange.ts";
 import { answerWithoutClaim, claimOrAnswer, type KeyedRequest, send } from "./claim-or-answer.ts";
 import { cleanRegularly } from "./clean-regularly.ts";
 import { ClaimLost, type EffectInTransaction } from "./complete.ts";
 import { carryOut, OutcomeUnknown } from "./downstream.ts";
 import type { FingerprintVersion } from "./fingerprint.ts";
+import type { Json } from "./json-value.ts";
 import { oneTransactionSteps } from "./one-transaction/steps.ts";
 import { fieldsOf } from "./operation.ts";
+import { reached } from "./phases.ts";
 import { PROBLEM_TYPE, Problem, problemBody } from "./problem.ts";
+import type { Processor } from "./processor.ts";
+import { lacksProcessor } from "./processor.ts";
 import { type Claim, type Durations, isResumed, type StoredAnswer } from "./record.ts";
 import { outcomeUnknown } from "./refusals.ts";
 import { ownSteps, type Steps, type Way } from "./steps.ts";
 
-export interface IdempotencyOptions extends Durations {
+export interface IdempotencyOptions extends Partial<Durations> {
   readonly pool: Pool;
-  readonly cleanUpEveryMs: number;
+  /** Names the user or tenant that sent the request. Each has its own keys. Without a name, the request gets a 401. */
+  readonly callerOf: (request: FastifyRequest) => string | undefined | Promise<string | undefined>;
+  readonly cleanUpEveryMs?: number;
   /** The algorithm of new fingerprints. */
   readonly fingerprintVersion?: FingerprintVersion;
   /** Needed only if an operation calls it. */
@@ -42,8 +45,11 @@ interface Holder extends KeyedRequest {
 }
 
 const idempotencyPlugin: FastifyPluginAsync<IdempotencyOptions> = async (app, options) => {
-  const { pool, leaseMs, processor } = options;
-  const keyOptions = { ...options, fingerprintVersion: options.fingerprintVersion ?? 1 };
+  const { pool, callerOf, processor, fingerprintVersion = 1 } = options;
+  const { leaseMs = 30_000, retentionMs = 86_400_000, cleanUpEveryMs = 60_000 } = options;
+  if (typeof callerOf !== "function")
+    throw new TypeError("The option callerOf must name the caller of a request, or all users would share their keys");
+  const keyOptions = { pool, leaseMs, retentionMs, fingerprintVersion };
   const ways: Readonly<Record<Way, Steps>> = {
     "two-transactions": { ...ownSteps, ...options.steps },
     "one-transaction": { ...ownSteps, ...oneTransactionSteps, ...options.steps },
@@ -58,11 +64,13 @@ const idempotencyPlugin: FastifyPluginAsync<IdempotencyOptions> = async (app, op
     const route = request.routeOptions.config.idempotency;
     if (route === undefined) return undefined;
     const steps = stepsOf(request);
+    const caller = await callerOf(request);
+    if (!caller) throw new Problem(401, "unauthenticated", "An Idempotency-Key needs a known caller");
     await steps.admit(pool, request);
     const key = steps.keyOf(request.headers);
     const { fields, invalid } = fieldsOf(route, request.body as Json | undefined);
-    const keyed = { reply, steps, identity: { scope: steps.scopeOf(request), key }, fields };
-    await failpoint("before-claim");
+    const keyed = { reply, steps, identity: { scope: steps.scopeOf(request, caller), key }, fields };
+    await reached("before-claim");
     const claim = await claimOrAnswer(keyOptions, keyed);
     if (claim === null) return reply;
     // A resumed claim is never released, because the processor may have been called.
@@ -70,21 +78,20 @@ const idempotencyPlugin: FastifyPluginAsync<IdempotencyOptions> = async (app, op
     reply.raw.once("close", () => {
       if (!reply.raw.writableEnded && request.claim !== null) void disconnected(request, request.claim);
     });
-    await failpoint("claimed").catch((error: unknown) => {
+    await reached("claimed").catch((error: unknown) => {
       if (isResumed(claim)) return refuseHeld(request, claim, error);
       throw error;
     });
     const settled = (work: () => Promise<StoredAnswer>) => settle({ ...keyed, request, claim }, work);
-    const complete = (effect: EffectInTransaction) =>
-      settled(() => steps.complete(pool, claim, withFailpoints(effect)));
+    const complete = (effect: EffectInTransaction) => settled(() => steps.complete(pool, claim, withPhases(effect)));
     if (invalid !== null) return complete(async () => stored(invalid));
     request.operation = {
       fields,
       complete,
       carryOut: ({ step, fields: sent }, effect) => {
-        if (!processor) throw new Error("There is no processor to call");
+        if (!processor) return lacksProcessor();
         const downstreamKey = steps.downstreamKeyOf(keyed.identity, step);
-        const intent = { downstreamKey, caller: request.caller, fields: sent };
+        const intent = { downstreamKey, caller, fields: sent };
         return settled(() => carryOut({ pool, steps, processor, leaseMs }, claim, intent, effect));
       },
     };
@@ -112,7 +119,7 @@ const idempotencyPlugin: FastifyPluginAsync<IdempotencyOptions> = async (app, op
     try {
       const completed = await work();
       request.claim = null;
-      await failpoint("committed");
+      await reached("committed");
       return send(reply, completed);
     } catch (error) {
       if (error instanceof OutcomeUnknown) {
@@ -138,7 +145,7 @@ const idempotencyPlugin: FastifyPluginAsync<IdempotencyOptions> = async (app, op
     throw outcomeUnknown(leaseLeftMs);
   }
 
-  const stopCleaning = cleanRegularly(options.cleanUpEveryMs, async (signal) => {
+  const stopCleaning = cleanRegularly(cleanUpEveryMs, async (signal) => {
     await ways["two-transactions"]
       .cleanUp(pool, signal)
       .catch((error: unknown) => app.log.error(error, "cleanup failed"));
@@ -148,12 +155,12 @@ const idempotencyPlugin: FastifyPluginAsync<IdempotencyOptions> = async (app, op
 
 export const idempotency = plugin(idempotencyPlugin, { name: "idempotency", fastify: "5.x" });
 
-/** These failpoints are not in the steps, so that a target that replaces a step keeps them. */
-function withFailpoints(effect: EffectInTransaction): EffectInTransaction {
+/** These phases are not in the steps, so that a service that replaces a step keeps them. */
+function withPhases(effect: EffectInTransaction): EffectInTransaction {
   return async (transaction) => {
-    await failpoint("before-effect");
+    await reached("before-effect");
     const answer = await effect(transaction);
-    await failpoint("before-completion");
+    await reached("before-completion");
     return answer;
   };
 }

@@ -4,13 +4,12 @@
  * reconciler never charges, because only a client's retry shows that the operation is still wanted.
  */
 import type { Pool } from "pg";
-import { type Failpoints, failpointOf } from "../failpoints.ts";
-import { askProcessor } from "../processor/ask.ts";
-import type { Processor } from "../processor/exchange.ts";
 import { ClaimLost, complete } from "./complete.ts";
-import type { EffectOfOutcome } from "./downstream.ts";
+import type { DownstreamSteps, EffectOfOutcome } from "./downstream.ts";
 import { giveBack } from "./give-back.ts";
 import { type DueKey, dueKeys } from "./held.ts";
+import type { Processor } from "./processor.ts";
+import { lacksProcessor } from "./processor.ts";
 import type { Claim, Durations, Intent, Outcome } from "./record.ts";
 import { recordOutcome } from "./record-outcome.ts";
 import { takeOver } from "./take-over.ts";
@@ -18,15 +17,15 @@ import { takeOver } from "./take-over.ts";
 /** The same steps as in the key layer. They can be replaced. */
 export interface ReconcilerSteps {
   takeOver: typeof takeOver;
-  ask: typeof askProcessor;
+  ask: DownstreamSteps["ask"];
   recordOutcome: typeof recordOutcome;
   complete: typeof complete;
   giveBack: typeof giveBack;
 }
 
-export const reconcilerSteps: ReconcilerSteps = {
+const reconcilerSteps: ReconcilerSteps = {
   takeOver,
-  ask: askProcessor,
+  ask: lacksProcessor,
   recordOutcome,
   complete,
   giveBack,
@@ -39,7 +38,8 @@ export interface ReconcileOptions extends Durations {
   readonly everyMs: number;
   /** After this many checks, the reconciler leaves a key to operators and to a client's retry. */
   readonly triesMax: number;
-  readonly failpoints: Failpoints | null;
+  /** Runs when the reconciler has taken over a key. */
+  readonly onTaken?: (key: string) => Promise<void>;
   readonly effect: (intent: Intent) => EffectOfOutcome;
   readonly onError: (error: unknown) => void;
   readonly signal?: AbortSignal;
@@ -70,11 +70,11 @@ export async function reconcile(options: ReconcileOptions): Promise<number> {
 }
 
 async function resolve(reconciliation: Reconciliation, due: DueKey): Promise<boolean> {
-  const { pool, all, everyMs, failpoints } = reconciliation;
+  const { pool, all, everyMs, onTaken } = reconciliation;
   const claim = await all.takeOver(pool, due.identity, due, due.requestHash, reconciliation);
   if (claim === null) return false;
   try {
-    await failpointOf(failpoints, claim.key, "reconciling");
+    await onTaken?.(claim.key);
     const outcome = await outcomeOf(reconciliation, claim, due.intent);
     if (outcome !== null) {
       await all.complete(pool, claim, (transaction) => reconciliation.effect(due.intent)(transaction, outcome));

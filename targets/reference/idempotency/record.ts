@@ -1,5 +1,5 @@
 /** A key record, as the steps of the lifecycle use it. */
-import type { JsonObject } from "../json.ts";
+import type { JsonObject } from "./json-value.ts";
 
 /** Every retry gets this response, byte for byte. */
 export interface StoredAnswer {

@@ -6,14 +6,14 @@ import type { FastifyRequest } from "fastify";
  * scope is another operation. The query is read as it was sent, because Fastify's parsed one may merge different
  * values. The scope contains its hash, because it may be too long for an index.
  */
-export function scopeOf(request: FastifyRequest): string {
+export function scopeOf(request: FastifyRequest, caller: string): string {
   const { method, url = "" } = request.routeOptions;
   const parameters = Object.entries(request.params as Record<string, string>).sort();
   const query = new URLSearchParams(request.url.split("?").slice(1).join("?"));
   query.sort();
   const isPlain = parameters.length === 0 && query.size === 0;
   const details = JSON.stringify([parameters, query.toString()]);
-  return JSON.stringify([request.caller, method, url, isPlain ? "" : sha256(details)]);
+  return JSON.stringify([caller, method, url, isPlain ? "" : sha256(details)]);
 }
 
 function sha256(text: string): string {

@@ -1,9 +1,6 @@
 /** The steps of an operation with a key. A service can replace each of them. */
 import type { FastifyRequest } from "fastify";
 import type { Pool } from "pg";
-import type { Json } from "../json.ts";
-import { askProcessor } from "../processor/ask.ts";
-import { callProcessor } from "../processor/call.ts";
 import { type ClaimResult, claimKey } from "./claim.ts";
 import { cleanUp } from "./clean-up.ts";
 import { complete } from "./complete.ts";
@@ -11,8 +8,10 @@ import { type Decision, decide } from "./decide.ts";
 import { type DownstreamSteps, downstreamKeyOf } from "./downstream.ts";
 import { type FingerprintVersion, fingerprintOf } from "./fingerprint.ts";
 import { hold } from "./hold.ts";
+import type { Json } from "./json-value.ts";
 import { keyOf } from "./key.ts";
 import type { Problem } from "./problem.ts";
+import { lacksProcessor } from "./processor.ts";
 import type { Claim, Durations, KeyIdentity, KeyRecord, StoredAnswer } from "./record.ts";
 import { recordIntent } from "./record-intent.ts";
 import { recordOutcome } from "./record-outcome.ts";
@@ -24,12 +23,11 @@ import { takeOver } from "./take-over.ts";
 /** Either the claim and the effect have a transaction each, with a lease in between, or they share one transaction. */
 export type Way = "two-transactions" | "one-transaction";
 
-/** Each target of the zoo replaces one step with a defective one. */
 export interface Steps extends DownstreamSteps {
   /** Runs before the key is looked up. It must not refuse a request for anything that the operation itself changes. */
   admit(pool: Pool, request: FastifyRequest): Promise<void>;
   keyOf(headers: FastifyRequest["headers"]): string;
-  scopeOf(request: FastifyRequest): string;
+  scopeOf(request: FastifyRequest, caller: string): string;
   fingerprintOf(fields: Json, version: FingerprintVersion): string;
   claim(pool: Pool, identity: KeyIdentity, requestHash: string, durations: Durations): Promise<ClaimResult>;
   decide(record: KeyRecord, requestHash: string): Decision;
@@ -62,8 +60,8 @@ export const ownSteps: Steps = {
   downstreamKeyOf,
   recordIntent,
   renew,
-  call: callProcessor,
-  ask: askProcessor,
+  call: lacksProcessor,
+  ask: lacksProcessor,
   recordOutcome,
   complete,
   hold,

@@ -2,7 +2,7 @@
 import type { PoolClient } from "pg";
 
 /**
- * Codes of PostgreSQL for a transaction that was idle (pool.ts) or open (one-transaction/find-or-lock.ts) for as long
+ * Codes of PostgreSQL for a transaction that was idle (`idle_in_transaction_session_timeout`) or open (one-transaction/find-or-lock.ts) for as long
  * as a lease.
  */
 const TOO_SLOW: readonly unknown[] = ["25P03", "25P04"];

@@ -1,7 +1,7 @@
 /** The fields that decide the outcome of an order, with defaults, and with one spelling for amounts and currencies. */
 import { canonicalNumber } from "../idempotency/fingerprint.ts";
+import { type Json, JsonNumber, type JsonObject } from "../idempotency/json-value.ts";
 import { Problem } from "../idempotency/problem.ts";
-import { type Json, JsonNumber, type JsonObject } from "../json.ts";
 
 export interface Order extends JsonObject {
   /** Minor units: a whole number of any size, in decimal digits. */

@@ -1,12 +1,7 @@
 /** The status query: the outcome of the call with this key. */
-import type { Outcome } from "../idempotency/record.ts";
-import { exchange, type Processor, Unanswered } from "./exchange.ts";
+import type { AskResult, Processor } from "../idempotency/processor.ts";
+import { exchange, Unanswered } from "./exchange.ts";
 import { outcomeOf } from "./outcome.ts";
-
-export type AskResult =
-  | { readonly kind: "found"; readonly outcome: Outcome }
-  | { readonly kind: "not-found" }
-  | { readonly kind: "unknown"; readonly reason: string };
 
 export async function askProcessor(processor: Processor, key: string): Promise<AskResult> {
   try {

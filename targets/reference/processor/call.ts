@@ -1,15 +1,9 @@
 /** The call that charges. Every attempt sends the same body, because the processor compares it. */
-import type { Outcome } from "../idempotency/record.ts";
-import type { JsonObject } from "../json.ts";
-import { type Answered, exchange, type Processor, Unanswered } from "./exchange.ts";
-import { outcomeOf } from "./outcome.ts";
 
-export type CallResult =
-  | { readonly kind: "decided"; readonly outcome: Outcome }
-  /** There was no connection, which proves that nothing was charged. */
-  | { readonly kind: "not-sent"; readonly reason: string }
-  /** It may have charged, or may still do so. */
-  | { readonly kind: "unknown"; readonly reason: string };
+import type { JsonObject } from "../idempotency/json-value.ts";
+import type { CallResult, Processor } from "../idempotency/processor.ts";
+import { type Answered, exchange, Unanswered } from "./exchange.ts";
+import { outcomeOf } from "./outcome.ts";
 
 const STATUS_OF = { succeeded: 201, declined: 402 } as const;
 

@@ -5,12 +5,7 @@
 import { once } from "node:events";
 import { request as httpRequest, type IncomingMessage } from "node:http";
 import { text } from "node:stream/consumers";
-
-export interface Processor {
-  readonly url: string;
-  /** From the start of a request to the end of its response. Must be shorter than a lease. */
-  readonly timeoutMs: number;
-}
+import type { Processor } from "../idempotency/processor.ts";
 
 export interface Sent {
   readonly method: "GET" | "POST";

@@ -1,7 +1,8 @@
 /** Everything for tests of charges: a database, two replicas, a processor, and failpoints. */
 import { book } from "../charges/charge.ts";
-import { PHASES } from "../failpoints.ts";
+import { PHASES } from "../idempotency/phases.ts";
 import { type ReconcileOptions, reconcile } from "../idempotency/reconcile.ts";
+import { askProcessor } from "../processor/ask.ts";
 import { Database } from "./database.ts";
 import { TestFailpoints } from "./failpoints.ts";
 import { Processor } from "./processor.ts";
@@ -114,10 +115,10 @@ export class Charging implements AsyncDisposable {
       retentionMs: 3_600_000,
       everyMs: 60_000,
       triesMax: 3,
-      failpoints: null,
       effect: (intent) => (transaction, outcome) => book(transaction, intent, outcome),
       onError: () => undefined,
       ...options,
+      steps: { ask: askProcessor, ...options.steps },
     });
   }
 

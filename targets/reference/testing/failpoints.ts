@@ -5,7 +5,7 @@ import { once } from "node:events";
 import { createServer, type Server } from "node:http";
 import type { AddressInfo } from "node:net";
 import { json } from "node:stream/consumers";
-import type { Phase } from "../failpoints.ts";
+import type { Phase } from "../idempotency/phases.ts";
 
 interface ReachedPhase {
   readonly phase: Phase;

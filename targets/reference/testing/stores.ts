@@ -3,9 +3,9 @@ import { claimKey } from "../idempotency/claim.ts";
 import { cleanUp } from "../idempotency/clean-up.ts";
 import { complete } from "../idempotency/complete.ts";
 import { oneTransactionSteps } from "../idempotency/one-transaction/steps.ts";
-import { type PartitionedSteps, partitionedSteps } from "../idempotency/partitioned/steps.ts";
 import { release } from "../idempotency/release.ts";
 import { takeOver } from "../idempotency/take-over.ts";
+import { type PartitionedSteps, partitionedSteps } from "../partitioned-keys/steps.ts";
 
 export interface Store {
   readonly name: string;

@@ -9,8 +9,8 @@
  * before the validation, which would refuse the fraction.
  */
 import { fingerprintOf } from "../../reference/idempotency/fingerprint.ts";
+import { type Json, JsonNumber } from "../../reference/idempotency/json-value.ts";
 import type { Steps } from "../../reference/idempotency/steps.ts";
-import { type Json, JsonNumber } from "../../reference/json.ts";
 import { serve } from "../../reference/serve.ts";
 
 type Fields = Readonly<Record<"invalid" | "amount", Json | undefined>>;

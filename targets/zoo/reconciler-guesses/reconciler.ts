@@ -7,8 +7,9 @@
  *
  * Why it looks right: it empties the list of open keys, and it is right most of the time.
  */
-import { type AskResult, askProcessor } from "../../reference/processor/ask.ts";
-import type { Processor } from "../../reference/processor/exchange.ts";
+
+import type { AskResult, Processor } from "../../reference/idempotency/processor.ts";
+import { askProcessor } from "../../reference/processor/ask.ts";
 import { reconcileRegularly } from "../../reference/reconcile-regularly.ts";
 
 async function askOrGuess(processor: Processor, key: string): Promise<AskResult> {

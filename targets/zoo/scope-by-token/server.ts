@@ -14,7 +14,7 @@ import { serve } from "../../reference/serve.ts";
 
 /** The scope of the reference with the token in place of the caller. */
 function scopeWithToken(request: FastifyRequest): string {
-  const [, ...rest] = JSON.parse(scopeOf(request)) as [caller: string, ...rest: string[]];
+  const [, ...rest] = JSON.parse(scopeOf(request, request.caller)) as [caller: string, ...rest: string[]];
   return JSON.stringify([request.headers.authorization, ...rest]);
 }
 

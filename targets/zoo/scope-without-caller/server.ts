@@ -14,7 +14,7 @@ import { serve } from "../../reference/serve.ts";
 
 /** The scope of the reference without its first part. */
 function scopeWithoutCaller(request: FastifyRequest): string {
-  const [, ...rest] = JSON.parse(scopeOf(request)) as [caller: string, ...rest: string[]];
+  const [, ...rest] = JSON.parse(scopeOf(request, request.caller)) as [caller: string, ...rest: string[]];
   return JSON.stringify(rest);
 }
 

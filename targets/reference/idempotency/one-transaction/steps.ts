@@ -12,9 +12,9 @@
  * that calls a processor needs the two-transaction mode, because here a crash would forget the call.
  */
 import type { Pool } from "pg";
-import { failpoint } from "../../failpoints.ts";
 import { type ClaimResult, claimResultOf } from "../claim.ts";
 import { ClaimLost, type EffectInTransaction, rollBackAfter } from "../complete.ts";
+import { reached } from "../phases.ts";
 import type { Claim, Durations, KeyIdentity, KeyRecord, StoredAnswer } from "../record.ts";
 import type { Steps } from "../steps.ts";
 import { OpenTransaction } from "../transaction.ts";
@@ -109,7 +109,7 @@ async function completeInTransaction(_pool: Pool, claim: Claim, effect: EffectIn
     const values = [scope, key, requestHash, fencingToken, retentionMs, status, headers, body];
     const { rowCount } = await client.query(RECORD, values);
     if (rowCount !== 1) throw new ClaimLost();
-    await failpoint("before-commit");
+    await reached("before-commit");
     await transaction.commit();
     return answer;
   } catch (error) {

@@ -1,6 +1,6 @@
 /** Releases a key after a failure before any effect. Only the holder may do so. */
 import type { Pool } from "pg";
-import type { Claim } from "../record.ts";
+import type { Claim } from "../idempotency/record.ts";
 
 const RELEASE = `
   update idempotency_keys_by_time

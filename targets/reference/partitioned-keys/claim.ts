@@ -1,7 +1,7 @@
 /** The atomic claim over all partitions. 004_partitioned_keys.sql explains what makes it atomic. */
 import type { Pool } from "pg";
-import { type ClaimResult, type ClaimRow, claimResultOf } from "../claim.ts";
-import type { Durations, KeyIdentity } from "../record.ts";
+import { type ClaimResult, type ClaimRow, claimResultOf } from "../idempotency/claim.ts";
+import type { Durations, KeyIdentity } from "../idempotency/record.ts";
 import { inPartition } from "./partitions.ts";
 
 const CLAIM = "select * from claim_key_by_time($1, $2, $3, $4, $5)";

@@ -1,5 +1,5 @@
 /** The steps that differ if the key records are in partitions. */
-import type { Steps } from "../steps.ts";
+import type { Steps } from "../idempotency/steps.ts";
 import { claimPartitionedKey } from "./claim.ts";
 import { completePartitioned } from "./complete.ts";
 import { createPartitions, dropPartitions } from "./partitions.ts";

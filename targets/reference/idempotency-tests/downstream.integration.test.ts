@@ -1,18 +1,18 @@
 import { randomUUID } from "node:crypto";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import type { Phase } from "../failpoints.ts";
+import { claimKey } from "../idempotency/claim.ts";
+import { cleanUp } from "../idempotency/clean-up.ts";
+import { ClaimLost, complete } from "../idempotency/complete.ts";
+import { giveBack } from "../idempotency/give-back.ts";
+import type { Phase } from "../idempotency/phases.ts";
+import { recordIntent } from "../idempotency/record-intent.ts";
+import { recordOutcome } from "../idempotency/record-outcome.ts";
+import { release } from "../idempotency/release.ts";
+import { renew } from "../idempotency/renew.ts";
+import { takeOver } from "../idempotency/take-over.ts";
 import { Charging, chargeOf, ONCE, watched } from "../testing/charging.ts";
 import { Gate } from "../testing/gate.ts";
 import { type Answer, orderNamed, promised } from "../testing/service.ts";
-import { claimKey } from "./claim.ts";
-import { cleanUp } from "./clean-up.ts";
-import { ClaimLost, complete } from "./complete.ts";
-import { giveBack } from "./give-back.ts";
-import { recordIntent } from "./record-intent.ts";
-import { recordOutcome } from "./record-outcome.ts";
-import { release } from "./release.ts";
-import { renew } from "./renew.ts";
-import { takeOver } from "./take-over.ts";
 
 let lab: Charging;
 beforeAll(async () => {

@@ -1,7 +1,7 @@
 /** Completes a record in a partition, in one transaction with the effect. The token fences off previous holders. */
 import type { Pool } from "pg";
-import { completeBy, type EffectInTransaction } from "../complete.ts";
-import type { Claim, StoredAnswer } from "../record.ts";
+import { completeBy, type EffectInTransaction } from "../idempotency/complete.ts";
+import type { Claim, StoredAnswer } from "../idempotency/record.ts";
 
 const COMPLETE = `
   update idempotency_keys_by_time

@@ -1,6 +1,6 @@
 /** The conditional takeover. It moves the record to the current partition. */
 import type { Pool } from "pg";
-import type { Claim, Durations, KeyIdentity, KeyRecord } from "../record.ts";
+import type { Claim, Durations, KeyIdentity, KeyRecord } from "../idempotency/record.ts";
 import { inPartition } from "./partitions.ts";
 
 const TAKE_OVER = "select take_over_key_by_time($1, $2, $3, $4, $5, $6) as fencing_token";

@@ -1,7 +1,7 @@
 import fc from "fast-check";
 import { expect, test } from "vitest";
+import { canonicalNumber, FINGERPRINT_VERSIONS, fingerprintOf, versionOf } from "../idempotency/fingerprint.ts";
 import { parseJson } from "../json.ts";
-import { canonicalNumber, FINGERPRINT_VERSIONS, fingerprintOf, versionOf } from "./fingerprint.ts";
 
 const print = (text: string): string => fingerprintOf(parseJson(text));
 

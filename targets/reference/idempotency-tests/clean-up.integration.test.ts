@@ -1,7 +1,7 @@
 import pg from "pg";
 import { afterAll, beforeAll, beforeEach, expect, test } from "vitest";
+import { cleanUp } from "../idempotency/clean-up.ts";
 import { Database } from "../testing/database.ts";
-import { cleanUp } from "./clean-up.ts";
 
 let database: Database;
 beforeAll(async () => {

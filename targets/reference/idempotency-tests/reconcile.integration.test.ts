@@ -3,12 +3,13 @@ import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { afterAll, beforeAll, beforeEach, describe, expect, test, vi } from "vitest";
 import { ownEnvironment, Reaper } from "../../../harness/service/process/reaper.ts";
+import { failpointOf } from "../failpoints.ts";
+import { complete } from "../idempotency/complete.ts";
+import type { ReconcileOptions, ReconcilerSteps } from "../idempotency/reconcile.ts";
+import { recordOutcome } from "../idempotency/record-outcome.ts";
 import { Charging, chargeOf, ONCE, SCOPE, watched } from "../testing/charging.ts";
 import type { Behaviour } from "../testing/processor.ts";
 import { type Answer, promised } from "../testing/service.ts";
-import { complete } from "./complete.ts";
-import type { ReconcileOptions, ReconcilerSteps } from "./reconcile.ts";
-import { recordOutcome } from "./record-outcome.ts";
 
 let lab: Charging;
 beforeAll(async () => {
@@ -198,7 +199,7 @@ describe("the reconciler", () => {
     const errors: unknown[] = [];
     const options: Partial<ReconcileOptions> = {
       everyMs: 1,
-      failpoints: { url: lab.failpoints.url, replica: "reconciler" },
+      onTaken: (taken: string) => failpointOf({ url: lab.failpoints.url, replica: "reconciler" }, taken, "reconciling"),
       onError: (error) => errors.push(error),
     };
     expect(await lab.reconcile(options)).toBe(0);

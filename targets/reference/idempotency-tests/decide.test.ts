@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
-import { type Decision, decide } from "./decide.ts";
-import type { KeyRecord } from "./record.ts";
+import { type Decision, decide } from "../idempotency/decide.ts";
+import type { KeyRecord } from "../idempotency/record.ts";
 
 /** The columns: state, remaining lease in ms, whether the key has expired, whether the request is equal, decision. */
 const table: [KeyRecord["state"], number, boolean, boolean, Decision][] = [

@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { expect, test, vi } from "vitest";
-import { cleanRegularly } from "./clean-regularly.ts";
+import { cleanRegularly } from "../idempotency/clean-regularly.ts";
 
 /** A generous timeout for expected events, because the machine may be busy. */
 const PATIENCE = { timeout: 30_000 };

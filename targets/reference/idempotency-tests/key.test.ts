@@ -1,8 +1,8 @@
 import { createServer, type IncomingHttpHeaders } from "node:http";
 import { type AddressInfo, connect } from "node:net";
 import { expect, test } from "vitest";
-import { keyOf } from "./key.ts";
-import { Problem } from "./problem.ts";
+import { keyOf } from "../idempotency/key.ts";
+import { Problem } from "../idempotency/problem.ts";
 
 const slugOf = (headers: IncomingHttpHeaders): string => {
   try {
