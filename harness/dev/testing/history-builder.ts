@@ -1,6 +1,7 @@
 /** Builds small histories for tests. Every field has a default, so that a test names only what matters to it. */
 
 import { historyOf } from "../../history/history-builder.ts";
+import { neutral } from "../../model/contracts/neutral.ts";
 import { strict } from "../../model/contracts/strict.ts";
 import type { Account, Call, CallResult, Charge } from "../../model/run/account.ts";
 import {
@@ -87,6 +88,7 @@ export class HistorySketch {
   #totals: readonly Effect[] = [];
 
   #isReceiver = false;
+  #lacksContract = false;
 
   /** Marks the service as a message receiver, so that each operation is a message delivery. */
   receiver(): this {
@@ -97,6 +99,12 @@ export class HistorySketch {
   contract(changes: Partial<Contract>): this {
     this.#contract = { ...this.#contract, ...changes };
     return this;
+  }
+
+  /** Makes this a run whose user named no contract. */
+  withoutContract(): this {
+    this.#lacksContract = true;
+    return this.contract(neutral);
   }
 
   exercises(...ids: string[]): this {
@@ -272,6 +280,7 @@ export class HistorySketch {
       contract: this.#contract,
       books: this.#groundTruth,
       ...(this.#isReceiver && { isReceiver: true as const }),
+      ...(this.#lacksContract && { lacksContract: true as const }),
       completedStates: ["completed"],
     };
     const exercises = this.#exercises;

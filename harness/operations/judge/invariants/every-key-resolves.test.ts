@@ -1,7 +1,7 @@
 import fc from "fast-check";
 import { expect, test } from "vitest";
 import { agreesWith, historiesWith, onOneKey, variedContract } from "../../../dev/testing/arbitrary-history.ts";
-import { answer, HistorySketch, lost } from "../../../dev/testing/history-builder.ts";
+import { answer, HistorySketch, lost, SCENARIO } from "../../../dev/testing/history-builder.ts";
 import {
   boundFrom,
   outlasted,
@@ -386,4 +386,18 @@ test("a success after an error shows that the key is free, also if its client st
   const failed = () => sketch().attempt({}, 0, 5, answer(500));
   expect(check(failed().attempt({}, 10, 20))).toMatchObject({ result: "pass", checked: 1 });
   expect(check(failed().attempt({}, 10, 20, conflict)).result).not.toBe("pass");
+});
+
+test.each([
+  ["in progress", "fail"],
+  ["key was used", "skip"],
+])("a refused request whose retries all get 409 %j: %s", (error, result) => {
+  const invalid = { payload: { kind: "invalid" } } as const;
+  const refused = new HistorySketch()
+    .contract({ leaseMs: "undocumented" })
+    .attempt(invalid, 0, 10, answer(400))
+    .attempt({ ...invalid, ...client }, 20, 30, answer(409, { error }))
+    .attempt({ ...invalid, ...client }, 6000, 6010, answer(409, { error }))
+    .event({ type: "claim", at: 6_020_000, scenario: SCENARIO, key: { operation: "op", gaveUpAt: 6_000_000 } });
+  expect(check(refused).result).toBe(result);
 });

@@ -24,12 +24,14 @@ import {
 import { CLAIM_MS_MAX, OWN_TURNS_MAX, PATIENCE_MS } from "../../../model/run/tolerances.ts";
 import type { Contract } from "../../../model/target/contract.ts";
 import { describe, type Micros, sameBody } from "../../../model/target/operation.ts";
+import { saysInProgress } from "../../../model/target/retry-signal.ts";
 import { jobOf } from "../evidence/effects/jobs.ts";
 import { isUnpromisedError, storesErrors } from "../evidence/excuses/errors.ts";
 import { explanationOf } from "../evidence/excuses/explanation.ts";
 import { type FaultReach, faultReach } from "../evidence/excuses/fault-reach.ts";
 import { type Outlook, outlooksIn } from "../evidence/keys/blocked-keys.ts";
 import { claimText } from "../evidence/keys/claim-words.ts";
+import { isRefusedAsInvalid } from "../evidence/keys/conflict.ts";
 import { throttledPermanently } from "../evidence/keys/throttled.ts";
 import { isInLastTry } from "../evidence/tries.ts";
 import { outlastedLeases } from "../ledger/outlasted-lease.ts";
@@ -76,6 +78,12 @@ export const everyKeyResolves = {
         if (outlook.fate !== "ends") violations.push(staysBlocked(history, outlook));
         continue;
       }
+      const refusal = outlook && refusalThatLocks(history, operation, last);
+      if (refusal) {
+        checked += 1;
+        violations.push(lockedByRefusal(refusal, last));
+        continue;
+      }
       const first = firstWaiting(contract, tries);
       // Finds the client's last retry before it gave up. The run's final retries can come any time later.
       const own = tries.findLast(({ invokedAt }) => invokedAt <= (outlook?.gaveUpAt ?? Infinity)) ?? last;
@@ -107,6 +115,28 @@ export const everyKeyResolves = {
 function succeededAfterError(history: History, { attempts: [first, ...later] }: OperationRecord): boolean {
   if (first === undefined || !isServerError(first)) return false;
   return later.some((one) => one.invokedAt > first.completedAt && isSuccess(history, one));
+}
+
+/**
+ * Finds a final refusal after which every retry was told to wait. The refused request has ended, so no lease excuses
+ * that.
+ */
+function refusalThatLocks(history: History, { attempts }: OperationRecord, last: Recorded): Recorded | undefined {
+  const [first, ...later] = attempts;
+  if (first === undefined || !isRefusedAsInvalid(history, first) || history.faults.length > 0) return undefined;
+  const waits = ({ outcome }: Recorded): boolean => outcome.kind === "responded" && saysInProgress(outcome);
+  return !isThrottled(last.outcome) && later.every(waits) ? first : undefined;
+}
+
+function lockedByRefusal(refusal: Recorded, last: Recorded): Violation {
+  return violation([refusal, last], {
+    ...weighed("no-final-response"),
+    message:
+      `${name(last)}: the key is still in progress ${seconds(last.invokedAt - refusal.completedAt)} after its ` +
+      `request was refused in ${name(refusal)}`,
+    expected: "the refusal again, because no request with this key is running",
+    actual: describe(last.outcome),
+  });
 }
 
 /** Reports jobs that never finished. For an asynchronous operation, the end of its job counts as the final response. */

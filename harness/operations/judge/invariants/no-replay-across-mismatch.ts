@@ -152,7 +152,9 @@ function isOwnersResponse(
   other: RecordedResponse,
   bodies: DistinguishableBodies,
 ): boolean {
-  if (!isAfter(other, owner)) return false;
+  // In a race, either request may have got the other's result.
+  if (!isAfter(other, owner))
+    return history.contract.mismatch === "undocumented" && showsSameResult(history, owner, other);
   if (isMarkedReplay(history.contract, other) === true || showsSameResult(history, owner, other)) return true;
   return bodies.tellsExecutionsApart(owner) && saySame(owner.outcome.body, other.outcome.body);
 }

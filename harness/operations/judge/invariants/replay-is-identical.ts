@@ -1,5 +1,6 @@
 /** Every retry gets the same response: status, body, and promised headers. */
 
+import { isKeyCheck } from "../../../model/run/contract-checks.ts";
 import type { History, Recorded } from "../../../model/run/history.ts";
 import { type Invariant, type Violation, verdictOf, violation } from "../../../model/run/invariant.ts";
 import {
@@ -19,6 +20,7 @@ import { ownerOf } from "../evidence/keys/key-group.ts";
 import { requestOf } from "../evidence/keys/key-scope.ts";
 import { withoutLongResponses } from "../evidence/keys/told-apart.ts";
 import { type Difference, difference } from "../evidence/responses/response-difference.ts";
+import { uselessReplay } from "../evidence/responses/useless-replay.ts";
 
 export const replayIsIdentical = {
   id: "replay-is-identical",
@@ -31,6 +33,7 @@ export const replayIsIdentical = {
     for (const group of history.groups) {
       const first = ownerOf(history, group);
       if (first === null) continue;
+      const before = violations.length;
       const contract = contractFor(history, first);
       for (const later of withinRetention(contract, group)) {
         if (later === first || !isDone(history, first, later)) continue;
@@ -40,25 +43,35 @@ export const replayIsIdentical = {
           otherJob(history, first, later) ??
           difference(first.outcome, later.outcome, contract, headersToCompare(history, first, later));
         if (found === null) continue;
-        violations.push(
-          violation([first, later], {
-            kind: found.kind,
-            ...(found.header !== undefined && { header: found.header }),
-            message:
-              `${name(first)} and ${name(later)} sent the same key and payload, but their ` +
-              `responses differ in the ${found.what}`,
-            expected: found.expected,
-            actual: found.actual,
-            ...permitOf(history, first, later, found),
-          }),
-        );
+        violations.push(accuse(first, later, found, permitOf(history, first, later, found)));
         break;
       }
+      // The judge of a journey reads its replays itself.
+      const useless = violations.length > before || isKeyCheck(history) ? null : uselessReplay(history, group);
+      if (useless === null) continue;
+      checked += 1;
+      violations.push(accuse(useless.first, useless.replay, useless, { harm: "wrong-answer" }));
     }
     const excuse = checked === 0 ? withoutLongResponses(history) : null;
     return excuse ?? verdictOf(checked, violations, "no key got two success responses");
   },
 } as const satisfies Invariant;
+
+function accuse(
+  first: RecordedResponse,
+  later: RecordedResponse,
+  { kind, header, what, expected, actual }: Difference,
+  rest: Pick<Violation, "permit" | "harm">,
+): Violation {
+  return violation([first, later], {
+    kind,
+    ...(header !== undefined && { header }),
+    message: `${name(first)} and ${name(later)} sent the same key and payload, but their responses differ in the ${what}`,
+    expected,
+    actual,
+    ...rest,
+  });
+}
 
 /**
  * Whether the response reports the operation as done. After the first success, any 2xx counts, so that a changed status

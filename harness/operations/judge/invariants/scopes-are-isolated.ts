@@ -29,11 +29,14 @@ import {
 import { type Contract, patternsText, type Treatment } from "../../../model/target/contract.ts";
 import { learnedStatus } from "../../../model/target/inner-error.ts";
 import { excerpt, excerptAround, hasSharedText, OTHER_RESOURCE } from "../../../model/target/operation.ts";
+import { ID_IN_RESPONSE } from "../../../model/text/ids.ts";
 import { effectCounter } from "../evidence/effects/effect-counts.ts";
 import { promisesEffect } from "../evidence/effects/jobs.ts";
 import { hasOwnEffect, showsResponseOf } from "../evidence/effects/own-effect.ts";
 import { groupsByKey, hasOrdinaryKey, isAfter, loneFirst, ownerOf } from "../evidence/keys/key-group.ts";
 import { DistinguishableBodies } from "../evidence/responses/distinguishable-bodies.ts";
+import { idsIn } from "../evidence/responses/result-ids.ts";
+import { showsSameResult } from "../evidence/responses/same-result.ts";
 
 const DIMENSIONS = ["caller", "endpoint", "query"] as const;
 type Dimension = (typeof DIMENSIONS)[number];
@@ -115,8 +118,9 @@ function pairsOf(history: History, uses: readonly (readonly KeyGroup[])[]): read
       }
       const promised = history.contract.scope[dimension];
       const isSilent = promised === "undocumented";
-      // Skips an undocumented query scope, because many services ignore unknown query parameters.
-      if (isSilent && dimension === "query") return [];
+      // Skips an undocumented query scope, because many services ignore unknown query parameters. But a user who
+      // gives `--other-query` asks for this check.
+      if (isSilent && dimension === "query" && history.run.recipe?.source.kind !== "direct") return [];
       // Skips an undocumented endpoint scope for messages. A sender reads only the status, and never gives two events
       // the same id.
       if (isSilent && dimension === "endpoint" && history.run.isReceiver) return [];
@@ -264,6 +268,9 @@ function signOfReplay(
   if (isResult && bodies.tellsExecutionsApart(owner) && saySame(owner.outcome.body, responded.outcome.body)) {
     return "the two bodies are equal, although every other execution of this request got a different body";
   }
+  // Two scopes may each count their objects from 1, so only a long id proves a replay.
+  const hasLongId = [...idsIn(responded, history.contract).values()].some((id) => ID_IN_RESPONSE.test(id));
+  if (isResult && hasLongId && showsSameResult(history, owner, responded)) return "it has the id of that result";
   return null;
 }
 

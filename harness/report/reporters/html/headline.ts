@@ -161,6 +161,9 @@ function changeOf({ requests: [first, second], thing }: Excerpt): string {
 
 function otherResponse({ kind, header }: ReportedViolation, excerpt: Excerpt): string {
   if (kind === "other-job") return "A retry was sent to a second job";
+  const [first, second] = excerpt.requests.map(({ answer }) => answer);
+  if (kind === "other-status" && (first?.status ?? 0) >= 400) return "The retry of a refused request got a success";
+  if (kind === "other-body" && second?.body === "") return "A retry got an empty response";
   if (header !== undefined) return `A retry got ${kind === "missing-header" ? "no" : "another"} ${header} header`;
   return isCut(excerpt) ? "A retry got only a part of the response" : "A retry got a different response";
 }

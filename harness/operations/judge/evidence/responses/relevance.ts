@@ -4,18 +4,12 @@
  */
 
 import type { History } from "../../../../model/run/history.ts";
-import { steadyBody, valuesIn } from "../../../../model/run/response-values.ts";
-import {
-  endpointOf,
-  isMarkedReplay,
-  isSuccess,
-  type RecordedResponse,
-  withinRetention,
-} from "../../../../model/run/responses.ts";
+import { steadyBody } from "../../../../model/run/response-values.ts";
+import { endpointOf, isMarkedReplay, isSuccess, withinRetention } from "../../../../model/run/responses.ts";
 import { isUnderLoad } from "../../../../model/run/shed-load.ts";
 import type { ResponseFields } from "../../../../model/run/trace-ids.ts";
 import { groupsWithOwnKey } from "../keys/key-group.ts";
-import { idsIn } from "./result-ids.ts";
+import { idsIn, ownValues } from "./result-ids.ts";
 
 /**
  * Whether responses distinguish a replay from a second execution. Null if there was nothing to compare, or if effects
@@ -75,13 +69,6 @@ function changesIn(byKey: readonly (readonly ResponseFields[])[]): boolean | nul
   const varying = [...(all[0]?.keys() ?? [])].filter((field) => varies(field));
   const hasKeys = byKey.filter((own) => own.length > 0).length > 1;
   return varying.length === 0 ? null : hasKeys && varying.every(changes);
-}
-
-/** Without the echo of the request, and without words such as `"replayed": true`. */
-function ownValues({ contract }: History, { attempt: { reference, key }, outcome }: RecordedResponse): ResponseFields {
-  const isOwn = (value: string): boolean =>
-    /\d/.test(value) && !value.includes(reference) && !value.includes(key ?? reference);
-  return new Map([...valuesIn(outcome.body, contract.replay.volatile)].filter(([, value]) => isOwn(value)));
 }
 
 function countsEffects({ run, footprints }: History): boolean {
