@@ -1,11 +1,11 @@
 /** The client disconnects while the handler is running and retries later, as it would after a timeout. */
 
-import type { AttemptPlan, Scenario } from "../harness/model/run/scenario.ts";
+import type { AttemptPlan, PlanContext, Scenario } from "../harness/model/run/scenario.ts";
 import { attemptAt, numbered } from "../harness/operations/plan/attempts.ts";
 import { barrierOf } from "../harness/operations/plan/bursts.ts";
 import { needed } from "../harness/operations/plan/need.ts";
-import { SLOW } from "../harness/operations/plan/needs.ts";
-import { slowEndpoint } from "../harness/operations/plan/slow-endpoint.ts";
+import { SLOW_OR_URL } from "../harness/operations/plan/needs.ts";
+import { runningEndpoint } from "../harness/operations/plan/slow-endpoint.ts";
 
 export default {
   id: "client-disconnects",
@@ -13,21 +13,20 @@ export default {
   requirement: "If the client disconnects, the request takes effect at most once, and a retry gets its response",
   exercises: ["at-most-one-effect", "acknowledged-effect-exists", "every-key-resolves"],
   isBackground: true,
-  needs: [SLOW],
+  needs: [SLOW_OR_URL],
 
   plan(context) {
-    const endpoint = needed(slowEndpoint(context));
+    const endpoint = needed(runningEndpoint(context));
     const attempts = numbered(context.samples * 4, attemptAt(context, endpoint.name, "aborted"));
     const aborted = attempts.map(
       (attempt, index): AttemptPlan => ({
         ...attempt,
-        condition: "slow",
-        // Disconnect at four different times, from soon after the start to shortly before the response.
-        abortAfterMs: Math.ceil((endpoint.slowMs * (1 + (index % 4))) / 5),
+        ...(!context.direct && { condition: "slow" }),
+        abortAfterMs: Math.ceil(waitOf(context, endpoint.slowMs, index)),
       }),
     );
     return [
-      { do: "burst", barrier: barrierOf(context, 0), attempts: aborted },
+      { do: "burst", barrier: barrierOf(context, 0), ...(context.direct && { mayMiss: true }), attempts: aborted },
       { do: "persist", attempts },
       { do: "wait", ms: endpoint.slowMs },
       { do: "send", attempts },
@@ -35,3 +34,11 @@ export default {
     ];
   },
 } satisfies Scenario;
+
+/**
+ * When the client disconnects: from soon after the start to shortly before the response. With `--url`, the handler may
+ * take only a small part of the request's time, so each client waits half as long as the one before.
+ */
+function waitOf({ direct }: PlanContext, requestMs: number, index: number): number {
+  return direct ? (0.8 * requestMs) / 2 ** (index % 8) : (requestMs * (1 + (index % 4))) / 5;
+}

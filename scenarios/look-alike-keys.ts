@@ -20,7 +20,7 @@ export default {
     const attempts = similarKeys(context).map((key, index) => withKey(`similar-${index + 1}`, key));
     // Keys with a trailing space are not tested. Some web servers trim it and others do not, regardless of the
     // idempotency code.
-    return [{ do: "send", attempts: [...attempts, ...attempts, ...longKeys(context)] }, { do: "observe" }];
+    return [{ do: "send", attempts: [...attempts, ...attempts, ...unusualKeys(context)] }, { do: "observe" }];
   },
 } satisfies Scenario;
 
@@ -46,29 +46,42 @@ function similarKeys(context: PlanContext): readonly string[] {
  */
 const LONG_KEYS = [64, 200];
 
+/** Too long for the usual column of 255 characters. */
+const OVERLONG_KEY = 300;
+
 /**
  * Builds pairs of long keys that differ in their last character, if the contract sets no limit. The service may refuse
  * them, but must execute both if it accepts both. The bodies are equal, because a payload check would otherwise hide
- * the collision as a refusal.
+ * the collision as a refusal. With `--url`, where no stored key can be read, one pair differs only in its punctuation,
+ * and each key gets a retry: a key that the service accepts must protect its request.
  */
-function longKeys(context: PlanContext): readonly AttemptPlan[] {
+function unusualKeys(context: PlanContext): readonly AttemptPlan[] {
   const {
     contract,
+    direct,
     endpoints: [{ name: endpoint, delivery }],
     callers: [caller],
   } = context;
   if (delivery !== null || contract.key.maxLength !== "undocumented" || contract.key.malformed !== "undocumented")
     return [];
-  return LONG_KEYS.flatMap((length) =>
-    [1, 2].map((last) => ({
-      operation: `long-${length}-${last}`,
+  const pairOf = (name: string, malformed: "too-long" | "charset", keys: readonly string[]): AttemptPlan[] =>
+    keys.map((key, index) => ({
+      operation: `${name}-${index + 1}`,
       endpoint,
       caller,
-      key: `${padded(`${length}-${UNIQUE}`, length - 1)}${last}`,
-      malformed: "too-long" as const,
-      ...bodyOf(context, `long-${length}-1`),
-    })),
-  );
+      key,
+      malformed,
+      ...bodyOf(context, `${name}-1`),
+    }));
+  const longPair = (length: number): AttemptPlan[] => {
+    const start = padded(`${length}-${UNIQUE}`, length - 1);
+    return pairOf(`long-${length}`, "too-long", [`${start}1`, `${start}2`]);
+  };
+  const long = LONG_KEYS.flatMap(longPair);
+  if (!direct) return long;
+  const odd = pairOf("odd", "charset", [`${UNIQUE}:a.b/c+d=`, `${UNIQUE}.a:b+c/d=`]);
+  const all = [...long, ...longPair(OVERLONG_KEY), ...odd];
+  return [...all, ...all];
 }
 
 /** Pads a key so that it has `length` characters after the placeholder `UNIQUE` is replaced. */

@@ -5,9 +5,9 @@ import { attemptAt, copies, times } from "../harness/operations/plan/attempts.ts
 import { burstOfKeys } from "../harness/operations/plan/bursts.ts";
 import { withOtherPayload } from "../harness/operations/plan/keys.ts";
 import { need, needed } from "../harness/operations/plan/need.ts";
-import { SLOW } from "../harness/operations/plan/needs.ts";
+import { SLOW_OR_URL } from "../harness/operations/plan/needs.ts";
 import { keysAtOnce } from "../harness/operations/plan/sizes.ts";
-import { slowEndpoint } from "../harness/operations/plan/slow-endpoint.ts";
+import { runningEndpoint } from "../harness/operations/plan/slow-endpoint.ts";
 
 const KEYS_AT_ONCE = 5;
 
@@ -18,7 +18,7 @@ export default {
   exercises: ["no-replay-across-mismatch", "no-effect-without-acceptance"],
   yield: 5,
   needs: [
-    SLOW,
+    SLOW_OR_URL,
     need(
       "a `contract.fingerprint` other than `none`",
       ({ contract }) => contract.fingerprint !== "none",
@@ -27,18 +27,21 @@ export default {
     ),
     need(
       "`operations.*.outcome`",
-      (context) => slowEndpoint(context)?.fields.length !== 0,
+      (context) => runningEndpoint(context)?.fields.length !== 0,
       "the operation that can be made slow has no outcome field that could be changed",
       "no-outcome",
     ),
   ],
 
   plan(context) {
-    const endpoint = needed(slowEndpoint(context));
+    const endpoint = needed(runningEndpoint(context));
     const { rounds, bursts } = context;
     const keys = keysAtOnce(context, KEYS_AT_ONCE);
     const each = Math.max(1, Math.floor((bursts.at(-1) ?? 2) / keys / 2));
-    const first = (name: string): AttemptPlan => ({ ...attemptAt(context, endpoint.name, name), condition: "slow" });
+    const first = (name: string): AttemptPlan => ({
+      ...attemptAt(context, endpoint.name, name),
+      ...(!context.direct && { condition: "slow" }),
+    });
     const other = (name: string): AttemptPlan => withOtherPayload(first(name));
     return times(Math.ceil(rounds / keys), (round) => {
       const names = times(keys, (number) => `r${round}-k${number}`);

@@ -1,6 +1,7 @@
 /** One key for the same action on two resources, such as the captures of two payments. Often only the path differs. */
 import type { AttemptPlan, Scenario, Step } from "../harness/model/run/scenario.ts";
 import { SHARED_TEXT } from "../harness/model/target/operation.ts";
+import { times } from "../harness/operations/plan/attempts.ts";
 import { rivalsInTurnAndRacing } from "../harness/operations/plan/bursts.ts";
 import { keyOf } from "../harness/operations/plan/keys.ts";
 import { SETUP } from "../harness/operations/plan/needs.ts";
@@ -13,7 +14,12 @@ export default {
     "never gets the first resource's response",
   exercises: ["scopes-are-isolated"],
   yield: 20,
-  needs: [SETUP],
+  needs: [
+    {
+      text: `${SETUP.text}, or \`--other-request\``,
+      unmet: (context) => (context.direct?.hasOtherRequest ? null : SETUP.unmet(context)),
+    },
+  ],
 
   plan(context) {
     const [caller] = context.callers;
@@ -24,6 +30,13 @@ export default {
         { ...first, operation: `${first.operation}-other`, key: keyOf(first.operation), onOtherResource: true },
       ];
     };
+    if (context.direct)
+      return times(context.samples, (sample): Step => {
+        // One marker makes the bodies equal, so that only the route can tell the requests apart.
+        const [{ name }] = context.endpoints;
+        const pair = rivals(name, `s${sample}`, { reference: `${name}-s${sample}` });
+        return { do: "send", attempts: [...pair, ...pair] };
+      });
     return context.endpoints
       .filter(({ hasSetup }) => hasSetup)
       .flatMap(({ name: endpoint, canShareText }): readonly Step[] => [

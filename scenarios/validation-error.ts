@@ -18,7 +18,7 @@ export default {
   yield: 20,
   needs: [INVALID],
 
-  plan({ samples, endpoints, callers }) {
+  plan({ samples, endpoints, callers, contract, direct }) {
     const endpoint = needed(endpoints.find(({ hasInvalid }) => hasInvalid));
     const named = (operation: string): AttemptPlan => ({ operation, endpoint: endpoint.name, caller: callers[0] });
     const asInvalid = (attempt: AttemptPlan): AttemptPlan => ({ ...attempt, payload: { kind: "invalid" } });
@@ -34,10 +34,12 @@ export default {
     });
     const repeated = numbered(samples, named("repeated")).map(asInvalid);
     const corrected = numbered(samples, named("corrected"));
+    // An unknown service may refuse the corrected request with 409, which its client would retry until it gives up.
+    const mayRetry = !direct || contract.mismatch !== "undocumented";
     return [
       ...inTurn,
-      { do: "send", attempts: [...repeated, ...corrected.map(asInvalid)] },
-      { do: "persist", attempts: [...repeated, ...corrected] },
+      { do: "send", attempts: mayRetry ? [...repeated, ...corrected.map(asInvalid)] : repeated },
+      { do: "persist", attempts: mayRetry ? [...repeated, ...corrected] : repeated },
     ];
   },
 } satisfies Scenario;

@@ -64,6 +64,7 @@ export function againCommand(): Command {
     .option("--allow-host <host>", "allow requests to this remote host (repeatable)", several)
     .option("--header <line>", "if the original run used --url: pass its --header again (repeatable)", collect)
     .option("--other-user <line>", "if the original run used --url: pass its --other-user again (repeatable)", collect)
+    .option("--other-credential <line>", "if the original run used --url: pass this flag again (repeatable)", collect)
     .option("--url <url>", "if the original run used --url: the service's current URL (repeatable)", several)
     .option("--body <text>", "if the original run used --url and its --body had a secret: pass that body again")
     .action(async (first: string | undefined, failure: string | undefined, options: Options) => {
@@ -115,12 +116,13 @@ async function* listsOf({ target, report, failure }: Wanted, options: Options): 
   else for (const list of await openFailures()) yield listedOpen(list, target, givenAgain(options));
 }
 
-function givenAgain({ url, body, header, otherUser }: Options): GivenAgain {
+function givenAgain({ url, body, header, otherUser, otherCredential }: Options): GivenAgain {
   return {
     ...(url && { url }),
     ...(body !== undefined && { body }),
     ...(header && { header }),
     ...(otherUser && { otherUser }),
+    ...(otherCredential && { otherCredential }),
   };
 }
 

@@ -43,6 +43,13 @@ export function truthsIn(run: RunFacts, last: LastReading | null, outbound: Outb
   };
 }
 
+/** The list of `--effects` need not show what `--other-request` does, so only responses judge its scenario. */
+export function truthsOfScenario(truths: Truths, { recipe }: RunFacts, id: string): Truths {
+  if (recipe?.source.kind !== "direct" || !id.startsWith("same-key-other-resource")) return truths;
+  const reason = "no list shows the effects of --other-request";
+  return { ...truths, effects: { known: false, absent: true, kind: "other", reason } };
+}
+
 /** Maps each source of ground truth to the skip kind that checks get if the target file lacks that source. */
 const KINDS = {
   effects: "no-effects",

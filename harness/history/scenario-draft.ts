@@ -9,7 +9,7 @@ import { LOAD_SCENARIO } from "../model/run/scenario.ts";
 import type { Job } from "../model/target/job.ts";
 import type { Micros } from "../model/target/operation.ts";
 import type { ScenarioAttempts } from "./attempts/attempt-store.ts";
-import { effectsByReference, type Truths } from "./ground-truth.ts";
+import { effectsByReference, type Truths, truthsOfScenario } from "./ground-truth.ts";
 import { ScenarioFaults } from "./scenario-faults.ts";
 
 export class ScenarioDraft {
@@ -175,7 +175,7 @@ export class ScenarioDraft {
         effects: books.effects ? effectsByReference(books.effects) : null,
         records: books.records,
       })),
-      ...truths,
+      ...truthsOfScenario(truths, run, this.#facts.id),
     };
   }
 }

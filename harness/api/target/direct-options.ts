@@ -2,7 +2,7 @@
 
 import { Failure } from "../../core/fail.ts";
 import type { CurlOption } from "../../http/curl/options.ts";
-import type { Rate, Remote } from "../../model/target/remote.ts";
+import type { Rate, Remote, RequestLine } from "../../model/target/remote.ts";
 
 export interface DirectOptions {
   readonly url?: readonly string[];
@@ -16,6 +16,10 @@ export interface DirectOptions {
   readonly header?: readonly string[];
   /** The headers from `--other-user`, such as another `Authorization`, for sending requests as a second user. */
   readonly otherUser?: readonly string[];
+  /** The headers from `--other-credential`, with which the first user sends a retry. */
+  readonly otherCredential?: readonly string[];
+  readonly otherRequest?: string;
+  readonly invalid?: string;
   readonly otherQuery?: string;
   readonly success?: readonly string[];
   readonly outcome?: readonly string[];
@@ -35,7 +39,7 @@ export function isDirect({ url, curl }: DirectOptions): boolean {
 }
 
 export function remoteOf(options: DirectOptions): Remote {
-  const { rateLimit, maxObjects, effects, outcome = [], url = [], responsesOnly } = options;
+  const { rateLimit, maxObjects, effects, outcome = [], url = [], responsesOnly, otherRequest } = options;
   if (responsesOnly && effects !== undefined)
     throw new Failure("usage", "found --effects and --responses-only, expected one of them");
   return {
@@ -44,9 +48,19 @@ export function remoteOf(options: DirectOptions): Remote {
     ...(isDirect(options) && { isDirect: true }),
     ...(options.connection?.some(({ name }) => name === "location") && { followsRedirects: true }),
     ...(effects !== undefined && { list: listOf(effects, url) }),
+    ...(otherRequest !== undefined && { otherRequest: requestLineOf(otherRequest, "--other-request") }),
     ...(responsesOnly && { isResponsesOnly: true }),
     ...(isDirect(options) && outcome.length === 0 && { findsOutcome: true }),
   };
+}
+
+export function requestLineOf(line: string | undefined, flag: string): RequestLine {
+  const [, method, path] = /^([A-Z]+) (\/\S*)$/.exec(line ?? "") ?? [];
+  if (method !== undefined && path !== undefined) return { method, path };
+  throw new Failure(
+    "usage",
+    `${flag}: found ${line ?? "nothing"}, expected a method and a path such as 'POST /orders'`,
+  );
 }
 
 function rateOf(text: string): Rate {

@@ -30,7 +30,7 @@ interface DirectRequest {
 }
 
 export function directRequest(given: Sample, options: DirectOptions): DirectRequest {
-  const { outcome = [], contract = DEFAULT_PROFILE, effects = "" } = options;
+  const { outcome = [], contract = DEFAULT_PROFILE, effects = "", otherRequest = "" } = options;
   const type = Object.entries(given.headers).find(([name]) => name.toLowerCase() === "content-type")?.[1];
   // Does not parse a form if `--outcome` has a pattern, because a pattern matches the raw text.
   const mayBeForm = (type === undefined || /x-www-form-urlencoded/i.test(type)) && !outcome.some(isPattern);
@@ -39,7 +39,7 @@ export function directRequest(given: Sample, options: DirectOptions): DirectRequ
   const usual = contracts.find(({ id }) => id === contract)?.key.placement;
   const sample = key === null ? read : withoutKey(read, key);
   keepSecretsOf(sample);
-  keepSecretsOf({ ...sample, path: effects, body: "" });
+  for (const path of [effects, otherRequest]) keepSecretsOf({ ...sample, path, body: "" });
   const { method, path, body, isForm } = sample;
   const keyHeader = [key, usual].map((place) => place && placeInWords(place)).find(Boolean);
   return {

@@ -64,10 +64,28 @@ test("flags give a second user and another query, and a replay asks for that use
   expect((await targetAgain(source, USERS)).file).toEqual(target.file);
 });
 
+test("a replay keeps another route and an invalid body, and asks for the second token again", async () => {
+  const tokens = { ...USERS, otherCredential: ["authorization: Bearer renewed"] };
+  const flags = { effects: "GET /orders", otherRequest: "PUT /refunds", invalid: '{"amount":-1}' };
+  const [{ target, source }] = await partsAt(undefined, { ...given, body: '{"amount":5}', ...tokens, ...flags });
+  expect(target.file.callers["caller"]?.also).toEqual([
+    { headers: { authorization: "Bearer renewed", "x-tenant": "north" } },
+  ]);
+  expect(JSON.stringify(source)).not.toContain("renewed");
+  assert(source);
+  await expect(targetAgain(source, USERS)).rejects.toThrow("--other-credential 'authorization: …'");
+  expect(await targetAgain(source, tokens)).toMatchObject({
+    file: { operations: { request: { invalid: { amount: -1 } } } },
+    remote: { otherRequest: { method: "PUT", path: "/refunds" } },
+  });
+});
+
 test.each([
   [{ otherUser: ["bob"] }, /--other-user: .*expected 'name: value'/],
   [{ otherUser: ["authorization: Bearer of-alice"] }, /expected that of a second user/],
-  [{ effects: "GET /orders" }, /Run once with each/],
+  [{ otherCredential: ["authorization: Bearer of-alice"] }, /expected that of a second token/],
+  [{ otherRequest: "/refunds" }, /--other-request: .*expected a method and a path/],
+  [{ invalid: "amount" }, /--invalid: found no JSON object/],
   [{ otherQuery: "a b" }, /--other-query/],
 ])("%j is refused beside a second user", async (options, message) => {
   await expect(chosenTarget(undefined, { ...given, ...USERS, ...options })).rejects.toThrow(message);

@@ -3,6 +3,7 @@
 import { readFile } from "node:fs/promises";
 import { Failure, messageOf } from "../../core/fail.ts";
 import { grouped } from "../../core/grouped.ts";
+import { isMap, parseJson } from "../../core/json.ts";
 import { isHonoured, reachLikeCurl } from "../../http/curl/curl-access.ts";
 import { connectionOptions, curlRequest } from "../../http/curl/curl-request.ts";
 import { flagOf } from "../../http/curl/options.ts";
@@ -12,7 +13,7 @@ import type { DescribedTarget } from "../../model/target/target.ts";
 import { isFormText } from "../../operations/detect/given-request.ts";
 import { foundSecret } from "../../target-file/mistake.ts";
 import { parseTarget } from "../../target-file/target-file.ts";
-import { type DirectOptions, remoteOf } from "./direct-options.ts";
+import { type DirectOptions, remoteOf, requestLineOf } from "./direct-options.ts";
 import { directRequest } from "./direct-request.ts";
 
 /** Expands `--curl` into the equivalent flags. Flags that the user also gave take precedence. */
@@ -42,13 +43,7 @@ export async function withoutCurl({ curl, ...options }: DirectOptions): Promise<
 }
 
 export async function directTarget(options: DirectOptions): Promise<DescribedTarget> {
-  const [, method, path] = /^([A-Z]+) (\/\S*)$/.exec(options.request ?? "") ?? [];
-  if (method === undefined || path === undefined) {
-    throw new Failure(
-      "usage",
-      `--request: found ${options.request ?? "nothing"}, expected a method and a path such as 'POST /orders'`,
-    );
-  }
+  const { method, path } = requestLineOf(options.request, "--request");
   const sample = { method, path, headers: headersIn(options.header ?? []), body: await bodyText(options.body ?? "") };
   const { request, headers, placement } = directRequest(sample, options);
   const { statuses, envelope } = successIn(options.success ?? []);
@@ -56,11 +51,12 @@ export async function directTarget(options: DirectOptions): Promise<DescribedTar
     ...(envelope && { envelope }),
     name: nameOf(options.url ?? []),
     urls: options.url,
-    callers: { caller: { headers }, ...(options.otherUser && { other: { headers: otherHeaders(headers, options) } }) },
+    callers: callersOf(headers, options),
     operations: {
       request: {
         request,
         ...(options.otherQuery !== undefined && { query: options.otherQuery.replace(/^\?/, "") }),
+        ...(options.invalid !== undefined && { invalid: invalidFieldsIn(options.invalid) }),
         success: (statuses.length > 0 ? statuses : ["200", "201", "202"]).map(Number),
         outcome: options.outcome?.filter((field) => field !== "none") ?? [],
       },
@@ -79,19 +75,29 @@ export async function directTarget(options: DirectOptions): Promise<DescribedTar
   return { ...target, remote: remoteOf(options), warnings: [...(target.warnings ?? []), ...curlWarnings(options)] };
 }
 
-/** Builds the second user's headers: those of the first user, overridden by the headers from `--other-user`. */
-function otherHeaders(first: Headers, { otherUser = [], effects }: DirectOptions): Headers {
-  if (effects !== undefined)
-    throw new Failure(
-      "usage",
-      "found --other-user with --effects, whose list may lack the second user's objects. Run once with each",
-    );
+function callersOf(headers: Headers, { otherUser, otherCredential }: DirectOptions) {
+  const renewed = otherCredential && otherHeaders(headers, otherCredential, "--other-credential", "a second token");
+  const other = otherUser && otherHeaders(headers, otherUser, "--other-user", "a second user");
+  return {
+    caller: { headers, ...(renewed && { also: [{ headers: renewed }] }) },
+    ...(other && { other: { headers: other } }),
+  };
+}
+
+/** The first user's headers, overridden by the `lines` of a flag. */
+function otherHeaders(first: Headers, lines: readonly string[], flag: string, expected: string): Headers {
   const lowerCased = (headers: Headers): Headers =>
     Object.fromEntries(Object.entries(headers).map(([name, value]) => [name.toLowerCase(), value]));
-  const [shared, own] = [lowerCased(first), lowerCased(headersIn(otherUser, "--other-user"))];
+  const [shared, own] = [lowerCased(first), lowerCased(headersIn(lines, flag))];
   if (Object.entries(own).every(([name, value]) => shared[name] === value))
-    throw new Failure("usage", "--other-user: found the first user's header, expected that of a second user");
+    throw new Failure("usage", `${flag}: found the first user's header, expected that of ${expected}`);
   return { ...shared, ...own };
+}
+
+function invalidFieldsIn(text: string): object {
+  const fields = parseJson(text);
+  if (isMap(fields)) return fields;
+  throw new Failure("usage", `--invalid: found no JSON object, expected fields such as '{"amount":-1}'`);
 }
 
 /** Splits `--success` into statuses, and values of a field such as `/code=0`. `/error=` says that a success lacks the field. */
@@ -121,10 +127,11 @@ function curlWarnings({ connection = [], unexpanded = [] }: DirectOptions): read
 /** Maps paths in a target file to their flags, for error messages. */
 const FLAGS: readonly (readonly [RegExp, string])[] = [
   [/^contract\.extends/, "--contract"],
-  [/^operations\.request\.(outcome|success)[^:]*/, "--$1"],
+  [/^operations\.request\.(outcome|success|invalid)[^:]*/, "--$1"],
   [/^operations\.request\.request\.(body|form)[^:]*|request\.body/g, "--body"],
   [/^operations\.request\.request[^:]*/, "--request"],
   [/^callers\.caller\.headers\.?/, "--header "],
+  [/^callers\.caller\.also\S*headers\.?/, "--other-credential "],
   [/^callers\.other\.headers\.?/, "--other-user "],
   [/^operations\.request\.query/, "--other-query"],
   [/^contract\.replay\.volatile[^:]*/, "--volatile"],

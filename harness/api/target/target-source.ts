@@ -40,6 +40,9 @@ export function sourceOf({ file }: DescribedTarget, path: string | undefined, op
     ...(key && "header" in key && { keyHeader: `${key.header}: ${key.quoted ? '"${key}"' : "${key}"}` }),
     headers: Object.keys(Object.values(file.callers)[0]?.headers ?? {}),
     ...(options.otherUser && { otherUser: options.otherUser.map(headerNameOf) }),
+    ...(options.otherCredential && { otherCredential: options.otherCredential.map(headerNameOf) }),
+    ...(options.otherRequest && { otherRequest: withoutQuerySecrets(options.otherRequest, secrets) }),
+    ...(options.invalid && { invalid: redacted(options.invalid, secrets) }),
     ...(options.otherQuery && { otherQuery: redacted(options.otherQuery, secrets) }),
     withheld: [...(keepsUrl ? [] : (["url"] as const)), ...(keepsBody ? [] : (["body"] as const))],
   };
@@ -70,6 +73,8 @@ export function sourceArguments(source: Source): readonly string[] {
     ...flag("--curl", connectionCommand(source)),
     ...flag("--effects", source.effects),
     ...(source.responsesOnly ? ["--responses-only"] : []),
+    ...flag("--other-request", source.otherRequest),
+    ...flag("--invalid", source.invalid),
     ...flag("--other-query", source.otherQuery),
     ...rate,
     ...flag("--max-objects", source.maxObjects),
@@ -83,10 +88,11 @@ function connectionCommand({ connection, urls: [url = "…"] }: DirectSource): s
   return connection && ["curl", shellWord(url), ...connectionWords(connection)].join(" ");
 }
 
-export function headerArguments({ headers, otherUser = [] }: DirectSource): readonly string[] {
+export function headerArguments({ headers, otherUser = [], otherCredential = [] }: DirectSource): readonly string[] {
   return [
     ...headers.flatMap((name) => ["--header", `${name}: …`]),
     ...otherUser.flatMap((name) => ["--other-user", `${name}: …`]),
+    ...otherCredential.flatMap((name) => ["--other-credential", `${name}: …`]),
   ];
 }
 
@@ -95,7 +101,7 @@ function headerNameOf(line: string): string {
 }
 
 /** What the user must give a replay again, since a report contains no secrets. */
-export type GivenAgain = Pick<DirectOptions, "url" | "body" | "header" | "otherUser">;
+export type GivenAgain = Pick<DirectOptions, "url" | "body" | "header" | "otherUser" | "otherCredential">;
 
 /** Reads the target of an earlier run again. It may have changed since then. */
 export function targetAgain(source: Source, again: GivenAgain): Promise<DescribedTarget> {
@@ -113,7 +119,7 @@ async function fileAgain(
 
 async function directAgain(
   source: DirectSource,
-  { url, body, header = [], otherUser }: GivenAgain,
+  { url, body, header = [], otherUser, otherCredential }: GivenAgain,
 ): Promise<DescribedTarget> {
   const given = { url, body };
   const missing = source.withheld.filter((name) => given[name] === undefined);
@@ -122,6 +128,7 @@ async function directAgain(
   const missingHeaders = [
     ...lacking("--header", source.headers, header),
     ...lacking("--other-user", source.otherUser, otherUser),
+    ...lacking("--other-credential", source.otherCredential, otherCredential),
   ];
   if (missing.length > 0 || missingHeaders.length > 0) {
     const options = [...missing.map((name) => `--${name} '…'`), ...missingHeaders];
@@ -133,7 +140,7 @@ async function directAgain(
       "usage",
       "--curl had the password of a certificate or a proxy, which a report does not contain. Repeat the run, or write the password there as ${env:NAME}",
     );
-  if (`${source.request}${effects}`.includes(REDACTED))
+  if (`${source.request}${effects}${source.otherRequest}`.includes(REDACTED))
     throw new Failure(
       "usage",
       "--request or --effects had a secret, which a report does not contain. Repeat the run, or write the secret there as ${env:NAME}",
@@ -147,6 +154,9 @@ async function directAgain(
     ...(volatile && { volatile }),
     header: keyHeader ? [...header, keyHeader] : header,
     ...(source.otherUser && otherUser && { otherUser }),
+    ...(source.otherCredential && otherCredential && { otherCredential }),
+    ...(source.otherRequest && { otherRequest: source.otherRequest }),
+    ...(source.invalid && { invalid: source.invalid }),
     ...(source.otherQuery && { otherQuery: source.otherQuery }),
     // Without a list, the responses proved the failure. So they also show whether it is fixed.
     ...(effects ? { effects } : { responsesOnly: true }),

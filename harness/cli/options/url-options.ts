@@ -20,6 +20,9 @@ export function addUrlOptions(command: Command): Command {
       "a header that identifies a second user, such as another token (repeatable)",
       collect,
     )
+    .option("--other-credential <line>", "a header with a second token of the first user (repeatable)", collect)
+    .option("--other-request <line>", "also send a used key and its body to this route, such as 'POST /refunds'")
+    .option("--invalid <text>", "JSON fields that make the service refuse the body (default: a zero, or an empty text)")
     .option(
       "--other-query <text>",
       "also send a used key with this query string, such as channel=phone, to test that it gets no replay",

@@ -41,6 +41,10 @@ const source = z.discriminatedUnion("kind", [
     headers: z.array(z.string()),
     /** Names of the headers in `--other-user`. */
     otherUser: z.array(z.string()).optional(),
+    /** Names of the headers in `--other-credential`. */
+    otherCredential: z.array(z.string()).optional(),
+    otherRequest: z.string().optional(),
+    invalid: z.string().optional(),
     otherQuery: z.string().optional(),
     /** The options that were not stored, because their values contain a secret. */
     withheld: z.array(z.enum(["url", "body"])),

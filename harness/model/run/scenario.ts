@@ -97,6 +97,8 @@ export interface PlanContext extends LoadLimits {
   readonly repeatsReference: boolean;
   /** The target was seen to block a concurrent duplicate, instead of telling it to retry later. */
   readonly holdsDuplicates?: boolean;
+  /** Set for `--url`, where nothing can slow a request down. `requestMs` is the time that it takes by itself. */
+  readonly direct?: { readonly requestMs: number; readonly hasOtherRequest: boolean };
   /** How often a race is repeated. */
   readonly rounds: number;
   /** How often a situation without a race is repeated. */

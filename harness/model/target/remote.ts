@@ -5,6 +5,11 @@ export interface Rate {
   readonly perMs: number;
 }
 
+export interface RequestLine {
+  readonly method: string;
+  readonly path: string;
+}
+
 export interface Remote {
   /** The value of `--rate-limit`. */
   readonly rate?: Rate;
@@ -16,6 +21,8 @@ export interface Remote {
    * The value of `--effects`, such as `GET /v1/charges`. The run derives `effects` from it during the first requests.
    */
   readonly list?: string;
+  /** The value of `--other-request`: another route, or another object, that gets a used key. */
+  readonly otherRequest?: RequestLine;
   /** The flag `--responses-only`. */
   readonly isResponsesOnly?: true;
   /** The curl command has `-L`. */

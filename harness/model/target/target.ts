@@ -220,7 +220,7 @@ export interface Target {
   readonly setupContract?: Contract;
   /** Set for deliveries if the file's `effects` may be meant for its operations instead. */
   readonly sharesEffects?: true;
-  /** This target is the part of its file that runs only the `related` groups or the `journeys`. */
+  /** This target is the part of its file that runs only the `related` groups. */
   readonly isRelated?: true;
   /** With `isRelated`: the operations and deliveries that no other part of the file tests. */
   readonly onlyMembers?: readonly string[];
@@ -256,6 +256,8 @@ export interface Target {
   readonly remote?: Remote;
   /** Only with `--url`: the first repeat got the body of its first response, apart from volatile fields. */
   readonly hasEqualReplays?: boolean;
+  /** Only with `--url`: how long a plain request took. */
+  readonly requestMs?: number;
   /** The rows of `data`. `file` has the first row's values filled in. */
   readonly rows?: Rows;
   /**

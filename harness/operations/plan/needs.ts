@@ -104,6 +104,11 @@ export const SLOW = endpointNeed(
   "no-slow",
 );
 
+export const SLOW_OR_URL: Need = {
+  text: `${SLOW.text}, or \`--url\``,
+  unmet: (context) => (context.direct ? null : SLOW.unmet(context)),
+};
+
 export const FAILURE: Need = {
   text: "`operations.*.fails`",
   unmet: (context) => (context.endpoints.some(({ canFail }) => canFail) ? null : noFailure(context)),

@@ -6,3 +6,9 @@ export function slowEndpoint({ endpoints }: PlanContext): (Endpoint & { readonly
   const found = endpoints.find(({ slowMs }) => slowMs !== null);
   return found === undefined || found.slowMs === null ? null : { ...found, slowMs: found.slowMs };
 }
+
+/** For a scenario that is still useful without a slow handler. With `--url`, a request has only its usual time. */
+export function runningEndpoint(context: PlanContext): (Endpoint & { readonly slowMs: number }) | null {
+  const { direct, endpoints } = context;
+  return direct ? { ...endpoints[0], slowMs: direct.requestMs } : slowEndpoint(context);
+}

@@ -43,18 +43,20 @@ const followed = new WeakMap<object, Followed>();
 export function followList(
   source: HttpGroundTruth,
   list: PagedList,
-  readingIn: (rows: readonly unknown[]) => Reading,
+  readingIn: (rows: readonly unknown[], extent: Extent) => Reading | Promise<Reading>,
 ): void {
   const running = new Map<Extent, Promise<ListRows>>();
-  const begin = (extent: Extent): Promise<ListRows> =>
-    (extent === "whole" ? list.readWhole() : list.read(extent === "unannounced")).finally(() => running.delete(extent));
   const read = async (extent: Extent): Promise<Reading> => {
-    const reading = running.get(extent) ?? begin(extent);
+    const reading = running.get(extent) ?? readList(list, extent).finally(() => running.delete(extent));
     running.set(extent, reading);
     const { rows, ...rest } = await reading;
-    return { ...readingIn(rows), ...rest };
+    return { ...(await readingIn(rows, extent)), ...rest };
   };
   followed.set(source, { list, read });
+}
+
+export function readList(list: PagedList, extent: Extent): Promise<ListRows> {
+  return extent === "whole" ? list.readWhole() : list.read(extent === "unannounced");
 }
 
 export function listOf(source: object | undefined): PagedList | undefined {

@@ -5,7 +5,7 @@ import { expectedParts } from "./expected-parts.ts";
 import { planContextOf, type RunSize } from "./plan-context.ts";
 import { boundOf } from "./remote/bound.ts";
 import type { Bound } from "./remote/meter.ts";
-import { outcomeCandidates, withOperation } from "./remote/request-fields.ts";
+import { asIfLearned } from "./remote/request-fields.ts";
 import { faultsIn, planOf, sizeFor } from "./run-plan.ts";
 
 export interface Outline {
@@ -31,9 +31,7 @@ export function outlineOf(
   isOwn: (scenario: Scenario) => boolean = () => true,
 ): Outline {
   const { remote } = given;
-  const target = remote?.findsOutcome
-    ? withOperation(given, { outcome: outcomeCandidates(given).map(({ pointer }) => pointer) })
-    : given;
+  const target = remote?.isDirect ? asIfLearned(given) : given;
   const running = expectedParts(target.file);
   const requests = new Map(Object.keys(target.file.operations).map((name) => [name, 0]));
   const faults = new Map<string, number>();

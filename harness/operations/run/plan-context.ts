@@ -74,7 +74,7 @@ export function planContextOf(
   size: RunSize,
   scenario: Scenario,
 ): PlanContext {
-  const { file, contract } = target;
+  const { file, contract, remote, requestMs = 0 } = target;
   const barriers: [Barrier, ...Barrier[]] = ["last-body-byte", "last-header-byte"];
   if (running.http2Urls.length > 0) barriers.push("http2");
   const endpoints: readonly Endpoint[] = Object.entries(file.operations).map(([name, operation]) => ({
@@ -89,6 +89,7 @@ export function planContextOf(
     isCoreOnly: size.takesTurns ?? false,
     repeatsReference: size.repeatsReference ?? true,
     holdsDuplicates: size.holdsDuplicates ?? false,
+    ...(remote?.isDirect && { direct: { requestMs, hasOtherRequest: remote.otherRequest !== undefined } }),
     bursts: burstSizes(size.concurrency),
     inFlightMax: size.inFlightMax,
     share: size.share,

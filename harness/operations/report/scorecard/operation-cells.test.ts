@@ -16,7 +16,7 @@ import { columnsOfScenario, scenariosThatEarn } from "../../../report/scenario-c
 import { atMostOneEffect } from "../../judge/invariants/at-most-one-effect.ts";
 import { invariants } from "../../judge/invariants/list.ts";
 import { judge } from "../../judge/judge.ts";
-import { lackIn } from "./operation-gaps.ts";
+import { lackIn, leftOutOf } from "./operation-gaps.ts";
 
 const REFUND = { endpoint: "refund", operation: "back", key: "other" };
 
@@ -83,6 +83,18 @@ test("a column has no tick if the run left out one of its main scenarios", () =>
   const report = reportAs("same-key-other-resource", sketchWith().events().toSpliced(-1, 0, skip));
   expect([report.verdict, ...testedIn(report)]).toEqual(["pass", "", ""]);
   expect(report.routes?.[0]?.cells?.[2]?.reason).toContain("a used key with another payload");
+});
+
+test.each([
+  ["at-once", "no-slow", "retry-while-in-flight", true],
+  ["at-once", "not-started", "work-two-workers", true],
+  ["payload", "no-outcome", "each-field-changed", false],
+  ["errors", "not-started", "database-errors", false],
+] as const)("at a URL, the tick of %s despite the skip %s of %s: %s", (column, skipKind, id, isEarned) => {
+  const given = reportAs(id);
+  const scenarios = given.scenarios.map((one) => ({ ...one, verdict: "skip", skipKind }));
+  const gapAt = (kind: string) => leftOutOf(column, { ...given, scenarios, recipe: { source: { kind } } } as Report);
+  expect([gapAt("direct") === undefined, gapAt("file") === undefined]).toEqual([isEarned, false]);
 });
 
 test("a run that judges only responses passes without a tick, and says that its trials passed", () => {

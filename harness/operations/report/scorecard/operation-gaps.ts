@@ -22,6 +22,10 @@ const OF_SOURCES: readonly (SkipKind | undefined)[] = [
   "no-calls",
 ];
 
+/** The columns whose situation a client can produce alone. With `--url`, they earn their tick without pauses. */
+const SEEN_FROM_OUTSIDE: readonly SituationId[] = ["at-once", "payload"];
+const OF_PAUSES: readonly (SkipKind | undefined)[] = ["no-slow", "not-started"];
+
 const OF_KEYS: readonly SituationId[] = ["payload", "user", "expiry"];
 const NEEDS_FILE = "what needs a target file, such as a database error → idemproof init";
 
@@ -32,7 +36,11 @@ export function provesNothing({ verdict, skipKind }: Scenario): boolean {
 
 /** What the run left out of the column, if that gap could hide harm in any service. */
 export function leftOutOf(column: SituationId, report: Report): string | undefined {
-  const [gap] = gapsAmong(scenariosIn(column, report).filter(provesNothing), report);
+  const isFromOutside = report.recipe?.source.kind === "direct" && SEEN_FROM_OUTSIDE.includes(column);
+  const missed = scenariosIn(column, report)
+    .filter(provesNothing)
+    .filter(({ skipKind }) => !(isFromOutside && OF_PAUSES.includes(skipKind)));
+  const [gap] = gapsAmong(missed, report);
   if (!gap?.fix || gap.rank < RANKS.likely) return undefined;
   // Names the gap, because the other trials of this column needed no target file.
   return `not tested: ${wordsFor(gap, report, gapText({ ...gap, fix: "idemproof init" }))}`;

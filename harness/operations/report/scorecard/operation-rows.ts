@@ -9,6 +9,7 @@ import { saySame } from "../../../model/run/response-values.ts";
 import { isSuccess } from "../../../model/run/responses.ts";
 import { isCommand } from "../../../model/target/command.ts";
 import { HARMS } from "../../../model/target/harm.ts";
+import { OTHER_RESOURCE } from "../../../model/target/operation.ts";
 import type { Report } from "../../../report/report.ts";
 import type { ReportedRoute } from "../../../report/reported-route.ts";
 import { undecidedReasons } from "../../judge/ledger/questions.ts";
@@ -79,10 +80,12 @@ function usesIn(judgement: Judgement): ReadonlyMap<string, Use> {
   for (const scenario of judgement.scenarios.filter((one) => one.result !== "skip")) {
     const { history, result } = scenario;
     for (const [index, operation] of history.operations.entries()) {
-      for (const { endpoint, request } of operation.kinds) {
+      for (const { endpoint, request, query } of operation.kinds) {
         const use = uses.get(endpoint) ?? { requests: [], repeat: undefined, trials: [] };
         uses.set(endpoint, use);
-        if (use.requests.length < SAMPLES_MAX) use.requests.push(request);
+        // The path of `--other-request` is no part of this route.
+        const isOwn = query !== OTHER_RESOURCE || use.requests.length === 0;
+        if (isOwn && use.requests.length < SAMPLES_MAX) use.requests.push(request);
         if (index < SAMPLES_MAX && (history.faults.length === 0 || history.related))
           use.repeat ??= repeatIn(history, operation.attempts);
       }

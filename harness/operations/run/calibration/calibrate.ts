@@ -110,7 +110,7 @@ export async function calibrate([given]: readonly [Stage], run?: PlannedRun | Pl
   await greet(given, performance.now());
   // Groups of related messages use only one environment.
   if (given.target.isRelated) return forGroups([given], run);
-  const { stage, notes: ofRequest } = await withLearnedRequest(given);
+  const { stage, notes: ofRequest } = await withLearnedRequest(given, run && "scenarios" in run);
   const { first, rules, notes } = await withSetups(stage);
   const plain = await checkPlainRequests(first);
   const found = { ...plain, notes: [...ofRequest, ...notes, ...plain.notes, ...webhookNotes(first)] };
@@ -153,10 +153,13 @@ export async function calibrate([given]: readonly [Stage], run?: PlannedRun | Pl
 }
 
 /** The first phase. It learns the key format. With `--url`, it also learns the outcome and the rows of `--effects`. */
-export async function withLearnedRequest(given: Stage): Promise<{ stage: Stage; notes: readonly string[] }> {
+export async function withLearnedRequest(
+  given: Stage,
+  hasScenarios = false,
+): Promise<{ stage: Stage; notes: readonly string[] }> {
   const list = await openList(given);
   const { contract, notes } = await keyFormOf(given);
-  const lesson = await learnRequest({ ...given, target: { ...given.target, contract } }, list);
+  const lesson = await learnRequest({ ...given, target: { ...given.target, contract } }, list, hasScenarios);
   return { stage: withTarget(given, lesson.target), notes: [...notes, ...lesson.notes] };
 }
 

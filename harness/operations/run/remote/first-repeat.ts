@@ -23,7 +23,7 @@ import { saysInProgress } from "../../../model/target/retry-signal.ts";
 import type { Target } from "../../../model/target/target.ts";
 import type { Sent } from "../calibration/plain-request.ts";
 import { ID_CHARACTERS_MIN, idIn, idPointers } from "./created.ts";
-import type { Lesson } from "./learn-list.ts";
+import type { Lesson } from "./experiment.ts";
 import { isServed } from "./limit-refusals.ts";
 
 /** A service may store its response a moment after it has sent it. */
@@ -121,6 +121,16 @@ export function withTraceIds(target: Target, { plain, repeat, other }: FirstRequ
  */
 function isNewEachTime(field: string, all: readonly Sent[]): boolean {
   return new Set(bodiesOf(all).map((body) => valuesIn(body).get(field))).size === all.length;
+}
+
+/** The headers that describe the result, and that a client may read. */
+const RESULT_HEADERS = ["location", "content-location", "etag", "link", "content-disposition"];
+
+/** Names the headers that a replay loses. That is harmless for a client that reads only the body. */
+export function replayNotes({ plain: { outcome: first }, repeat: { outcome: again } }: FirstRequests): string[] {
+  if (first.kind !== "responded" || again.kind !== "responded" || !isServed(again)) return [];
+  const lost = RESULT_HEADERS.filter((name) => name in first.headers && !(name in again.headers));
+  return lost.length === 0 ? [] : [`a replay lacks headers of the first response: ${lost.join(", ")}`];
 }
 
 export function isReplayEqual({ contract }: Target, { plain, repeat }: FirstRequests): boolean {

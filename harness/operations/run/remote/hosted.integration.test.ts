@@ -49,7 +49,7 @@ test.concurrent("a 429 for a duplicate in flight is no rate limit, and equal obj
   const { verdict, spent, atOnce } = await runAt({ conflict: 429, hasNoText: true, latencyMs: 60 });
   expect({ verdict, ...spent }).toMatchObject({ verdict: "pass", conflictsWith429: true });
   expect(atOnce?.trials).toContainEqual(expect.objectContaining({ name: "duplicates-at-once", result: "right" }));
-  expect(atOnce?.reason).toMatch(/→ idemproof init$/);
+  expect(atOnce?.state).toBe("pass");
 });
 
 test.concurrent("a hidden race fails without a marker, and a link to another host gets no request", async () => {

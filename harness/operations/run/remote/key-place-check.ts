@@ -13,8 +13,8 @@ import { isSecretField, isSecretHeader } from "../../../model/text/secret-names.
 import { ID_NAME } from "../../probes/list/page.ts";
 import { isSuccess, type Sent } from "../calibration/plain-request.ts";
 import type { Stage } from "../stage.ts";
+import type { Send } from "./experiment.ts";
 import type { FirstRequests } from "./first-repeat.ts";
-import type { Send } from "./learn-list.ts";
 import { bodyOf, withField } from "./request-fields.ts";
 
 const UUID = /[\da-f]{8}(-?[\da-f]{4}){3}-?[\da-f]{12}/i;
@@ -51,7 +51,7 @@ export async function checkKeyPlace(
   // requests.
   const isExact = steady.length === first.size;
   for (const [place, changed, headers] of candidatesIn(target)) {
-    const sent = await send(changed, `key-in-${place}`, headers);
+    const sent = await send(changed, `key-in-${place}`, { headers });
     const values = valuesOf(sent);
     const isNew = steady.some(
       ([field, value]) => ID_NAME.test(field) && !words.has(value) && (values.get(field) ?? value) !== value,

@@ -7,18 +7,18 @@
 import { randomInt } from "node:crypto";
 import { valueAt } from "../../../core/json.ts";
 import { leavesOf } from "../../../core/leaves.ts";
-import type { Headers } from "../../../model/target/operation.ts";
 import type { Target } from "../../../model/target/target.ts";
 import { MONEY } from "../../../model/text/amounts.ts";
-import type { Reading } from "../../../service/stores/reading.ts";
 import { followList } from "../../probes/http.ts";
-import { LAG_MS_MAX, type PagedList } from "../../probes/list/paged-list.ts";
+import { LAG_MS_MAX } from "../../probes/list/paged-list.ts";
 import { textOf } from "../../probes/probe-rows.ts";
 import { isSuccess, type Sent } from "../calibration/plain-request.ts";
 import type { Stage } from "../stage.ts";
 import { ID_CHARACTERS_MIN, idIn, idPointers, listedOf } from "./created.ts";
+import type { Lesson, Setting } from "./experiment.ts";
 import { meterOf, type Write } from "./meter.ts";
 import { listHeaders, onList } from "./open-list.ts";
+import { type ReadRows, readerOfUsers } from "./other-list.ts";
 import {
   bodyOf,
   freeFields,
@@ -29,20 +29,6 @@ import {
   withOperation,
 } from "./request-fields.ts";
 import { echoedIn, type Likeness, rowsById, TAG_DISTANCE } from "./rows-by-id.ts";
-
-export interface Lesson {
-  readonly target: Target;
-  readonly notes: readonly string[];
-}
-
-/** Sends the request that `target` describes. `operation` names the operation, and so determines its key. */
-export type Send = (target: Target, operation: string, otherHeaders?: Headers) => Promise<Sent>;
-
-interface Setting {
-  readonly stage: Stage;
-  readonly list: PagedList;
-  readonly send: Send;
-}
 
 type Id = Likeness["id"];
 
@@ -59,14 +45,14 @@ export function learnList(setting: Setting, plain: Sent, other: Sent): Promise<L
     const row = canFind ? await rowOf(setting, plain, pointers) : undefined;
     const id = idOf(row, plain, pointers);
     list.reader.idAt = id?.inRow;
-    const given = markedBy(setting, stage.target, plain, row, id);
+    const given = await markedBy(setting, stage.target, plain, row, id);
     if (given) return { target: given, notes: [] };
     for (const pointer of markerCandidates(stage.target, row).slice(0, MARKER_TRIES)) {
       const marked = withMarker(stage.target, pointer);
       const sent = await send(marked, `marker${pointer}`);
       if (!isSuccess(stage, sent)) continue;
       const found = await rowOf(setting, sent, id ? [id.inResponse] : []);
-      const target = markedBy(setting, marked, sent, found, id);
+      const target = await markedBy(setting, marked, sent, found, id);
       if (target) return { target, notes: [`the objects of this run have ${stage.runId} in ${pointer}`] };
       if (found === undefined && canFind) break;
     }
@@ -78,12 +64,15 @@ export function learnList(setting: Setting, plain: Sent, other: Sent): Promise<L
 }
 
 async function rowOf({ list, stage }: Setting, sent: Sent, pointers: readonly string[]): Promise<unknown> {
-  const isMarked = (row: unknown): boolean => JSON.stringify(row).includes(sent.attempt.reference);
-  const rows = await list.locate((row) => isMarked(row) || idOf(row, sent, pointers) !== undefined, stage.signal);
+  const rows = await list.locate((row) => isRowOf(row, sent, pointers), stage.signal);
   if (rows.length < 2) return rows[0];
   throw new Error(
     `${list.reader.source.line} has ${rows.length} rows for one plain request, expected one: add a filter to its query, or name another list`,
   );
+}
+
+function isRowOf(row: unknown, sent: Sent, pointers: readonly string[]): boolean {
+  return JSON.stringify(row).includes(sent.attempt.reference) || idOf(row, sent, pointers) !== undefined;
 }
 
 /** Finds the response's id in a row. A short id must be in an id field, because another field could match by chance. */
@@ -114,7 +103,13 @@ function withMarker(target: Target, pointer: string): Target {
 }
 
 /** Returns undefined if the row does not contain the marker. */
-function markedBy(setting: Setting, target: Target, sent: Sent, row: unknown, id: Id | undefined): Target | undefined {
+async function markedBy(
+  setting: Setting,
+  target: Target,
+  sent: Sent,
+  row: unknown,
+  id: Id | undefined,
+): Promise<Target | undefined> {
   const { reference } = sent.attempt;
   const [leaf] = leavesOf(row)
     .filter(({ value }) => textOf(value).includes(reference))
@@ -139,13 +134,23 @@ async function withoutMarker(setting: Setting, plain: Sent, row: unknown, id: Id
   const meter = meterOf(target);
   const traffic: Write[] = [];
   if (meter) listedOf(meter).traffic = traffic;
-  // Keep only this run's writes, because all runs of a replay share one meter.
-  const writes = () => meter?.writes.filter(({ attempt }) => attempt.reference.startsWith(stage.runId)) ?? [];
+  const read: ReadRows = (rows, caller) =>
+    rowsById(
+      rows,
+      ownWrites(stage, meter?.writes, caller),
+      likeness,
+      caller ? ownWrites(stage, traffic, caller) : traffic,
+    );
   const how = keyAt ? " and keys" : tag ? `, and by the value ${tag.value} at ${tag.pointer}, which this run sent` : "";
   return {
-    target: withEffects(setting, target, id, id.inRow, (rows) => rowsById(rows, writes(), likeness, traffic)),
+    target: await withEffects(setting, target, id, id.inRow, read),
     notes: [`${why}, so it matched the rows by their ids${how}`],
   };
+}
+
+/** Keeps only this run's writes, because all runs of a replay share one meter. */
+function ownWrites({ runId }: Stage, writes: readonly Write[] = [], caller?: string): readonly Write[] {
+  return writes.filter(({ attempt }) => attempt.reference.startsWith(runId) && (!caller || attempt.caller === caller));
 }
 
 /** Tags this run's objects with a slightly lower amount, which other clients with the same request do not send. */
@@ -163,13 +168,14 @@ async function withOwnAmount(setting: Setting, id: Id) {
   return tag && { target, tag, echoed: [tag, ...echoedIn(row, bodyOf(target), id.inRow)] };
 }
 
-function withEffects(
-  { stage, list }: Setting,
+async function withEffects(
+  setting: Setting,
   given: Target,
   id: Id | undefined,
   markerAt: string,
-  read: (rows: readonly unknown[]) => Reading,
-): Target {
+  read: ReadRows,
+): Promise<Target> {
+  const { stage, list } = setting;
   const { source, rowsAt = "", idAt = "/id" } = list.reader;
   const effects = {
     http: source.line,
@@ -183,8 +189,17 @@ function withEffects(
   // Do not compare numeric ids with 16 or more digits, because JSON parsing can round them.
   const isComparable = !/^\d{16,}$/.test(textOf(valueAt(list.firstRow, idAt)));
   const [, inBody] = (isComparable && /^\/body(\/.*)/.exec(id?.inResponse ?? "")) || [];
-  followList(effects, list, (rows) => {
-    const reading = read(rows);
+  const pointers = id ? [id.inResponse] : [];
+  const readAll = await readerOfUsers(setting, given, {
+    read,
+    isOf: (row, sent) => isRowOf(row, sent, pointers),
+    isNamedTo: (row, caller) =>
+      ownWrites(stage, [...(meter?.writes ?? []), ...(listed?.traffic ?? [])], caller).some((one) =>
+        pointers.some((pointer) => idIn(one, pointer) === textOf(valueAt(row, idAt))),
+      ),
+  });
+  followList(effects, list, async (rows, extent) => {
+    const reading = await readAll(rows, extent);
     for (const row of reading.rows)
       if (textOf(row["operation"]).startsWith(stage.runId)) listed?.ids.add(textOf(row["id"]));
     // Drop the id if response bodies lack it. Otherwise it would be compared with an unrelated field named `id`.

@@ -15,11 +15,13 @@ import { firstCallerOf, isSuccess, type Sent, sendPatiently } from "../calibrati
 import { checkResponse } from "../calibration/plain-response.ts";
 import { AttemptBuilder } from "../sending/attempt-builder.ts";
 import type { Stage } from "../stage.ts";
-import { isReplayEqual, STORED_WITHIN_MS, withAlreadyDone, withTraceIds } from "./first-repeat.ts";
+import type { Lesson, Send } from "./experiment.ts";
+import { isReplayEqual, replayNotes, STORED_WITHIN_MS, withAlreadyDone, withTraceIds } from "./first-repeat.ts";
 import { checkKeyPlace } from "./key-place-check.ts";
-import { type Lesson, learnList, type Send } from "./learn-list.ts";
+import { withInvalid } from "./learn-invalid.ts";
+import { learnList } from "./learn-list.ts";
 import { redirectedTarget } from "./redirect.ts";
-import { ENDPOINT, outcomeCandidates, withField, withOperation } from "./request-fields.ts";
+import { ENDPOINT, emptied, outcomeCandidates, withField, withOperation } from "./request-fields.ts";
 
 /** With the name by which it can be sent again. */
 type Named = Sent & { readonly name: string };
@@ -29,7 +31,8 @@ type Scalar = string | number | boolean;
 const REPEATS_FROM_OBJECTS = 20;
 const REDIRECTS_MAX = 3;
 
-export async function learnRequest(given: Stage, list: PagedList | undefined): Promise<Lesson> {
+/** Only scenarios send an invalid body, so a load test does not look for one. */
+export async function learnRequest(given: Stage, list: PagedList | undefined, hasScenarios: boolean): Promise<Lesson> {
   const { remote } = given.target;
   if (!remote?.isDirect) return { target: given.target, notes: [] };
   const send = senderOf(given);
@@ -56,26 +59,25 @@ export async function learnRequest(given: Stage, list: PagedList | undefined): P
     : { target: found, notes: [] };
   const fields = findsOutcome ? Object.keys(listed.target.file.operations[ENDPOINT]?.outcome ?? {}) : [];
   const notes = [...listed.notes, ...(fields.length > 0 ? [`found --outcome ${fields.join(",")} by experiment`] : [])];
-  if (first === undefined) return { ...listed, notes };
-  const done = await withAlreadyDone(listed.target, first, async () => {
+  const requestMs = Math.ceil(Math.min(plain.tookMs, other.tookMs));
+  const tested = hasScenarios ? await withInvalid(stage, listed.target, senderOf(stage, true)) : listed.target;
+  if (first === undefined) return { target: { ...tested, requestMs }, notes };
+  const done = await withAlreadyDone(tested, first, async () => {
     await sleep(STORED_WITHIN_MS, undefined, { signal: stage.signal });
     return sendAgain(plain);
   });
   const { target, notes: ofTraces } = withTraceIds(done.target, first, list?.firstRow);
   return {
-    target: { ...target, hasEqualReplays: isReplayEqual(target, first) },
-    notes: [...notes, ...done.notes, ...ofTraces],
+    target: { ...target, requestMs, hasEqualReplays: isReplayEqual(target, first) },
+    notes: [...replayNotes(first), ...notes, ...done.notes, ...ofTraces],
   };
 }
 
-/** The invalid request has a zero or an empty text, which does no harm if the service accepts it. */
 function idleSenders(stage: Stage, done: Named, repeat: Sent) {
   const [field] = outcomeCandidates(stage.target);
   const send = senderOf(stage, true);
   return {
-    invalid:
-      field &&
-      (() => send(withField(stage.target, { ...field, value: typeof field.value === "number" ? 0 : "" }), "invalid")),
+    invalid: field && (() => send(withField(stage.target, emptied(field)), "invalid")),
     mismatch: field && (() => send(withField(stage.target, field), done.name)),
     repeat: async () => repeat,
   };
@@ -83,11 +85,11 @@ function idleSenders(stage: Stage, done: Named, repeat: Sent) {
 
 /** `isOnce`: it does not send the request again after a conflict. Each try costs a part of the cap. */
 function senderOf(stage: Stage, isOnce = false): Send {
-  return (target, operation, headers) => {
+  return (target, operation, { headers, caller = firstCallerOf(stage) } = {}) => {
     const sessions = headers ? withHeaders(stage.sessions, headers) : stage.sessions;
     const builder = new AttemptBuilder({ ...stage, target, sessions }, "experiment");
     const isFinal = ({ outcome }: Sent) => isOnce || outcome.kind !== "responded" || !saysInProgress(outcome);
-    return sendPatiently(stage, builder, { operation, endpoint: ENDPOINT, caller: firstCallerOf(stage) }, isFinal);
+    return sendPatiently(stage, builder, { operation, endpoint: ENDPOINT, caller }, isFinal);
   };
 }
 

@@ -2,34 +2,25 @@
 
 import { Failure, messageOf } from "../../../core/fail.ts";
 import { redacted } from "../../../model/target/secrets.ts";
-import { followList, listSourceOf, readingOf } from "../../probes/http.ts";
+import { followList, type HttpGroundTruth, listSourceOf, readingOf } from "../../probes/http.ts";
 import { hasMore } from "../../probes/list/page.ts";
 import { PageReader } from "../../probes/list/page-reader.ts";
 import { PagedList } from "../../probes/list/paged-list.ts";
+import { firstCallerOf } from "../calibration/plain-request.ts";
 import type { Stage } from "../stage.ts";
 import { listedOf } from "./created.ts";
 import { meterOf } from "./meter.ts";
 
 /** Returns undefined if neither `--effects` nor the target file's `effects` names a paginated list. */
 export async function openList(stage: Stage): Promise<PagedList | undefined> {
-  const { target, running, signal, timeoutMs } = stage;
+  const { target } = stage;
   const { effects } = target.file;
   const meter = meterOf(target);
   const written = effects && "http" in effects ? effects : undefined;
   const http = written?.http ?? target.remote?.list;
   if (meter === undefined || !http?.startsWith("GET ")) return undefined;
-  const source = listSourceOf(running.urls, written ?? { http, headers: listHeaders(stage) }, {
-    signal,
-    timeoutMs,
-    send: meter.read,
-  });
-  // Retry once, because a shared sandbox sometimes fails.
-  const get: typeof source.get = async (path) => {
-    const response = await source.get(path).catch(() => undefined);
-    return response && response.status < 500 ? response : source.get(path);
-  };
   const path = http.slice("GET ".length);
-  const list = new PagedList(new PageReader({ ...source, get }, written?.rows, written?.columns["id"]), path);
+  const list = pagedList(stage, written ?? { http, headers: listHeaders(stage) });
   listedOf(meter).list = list;
   if (written === undefined) {
     await onList(stage, async () => list.open(await list.reader.page(path)));
@@ -43,9 +34,21 @@ export async function openList(stage: Stage): Promise<PagedList | undefined> {
   return list;
 }
 
-/** The first caller's headers, without the `content-*` headers. */
-export function listHeaders({ target }: Stage): Record<string, string> {
-  const [{ headers = {} } = {}] = Object.values(target.file.callers);
+export function pagedList(stage: Stage, given: Partial<HttpGroundTruth> & { readonly http: string }): PagedList {
+  const { target, running, signal, timeoutMs } = stage;
+  const source = listSourceOf(running.urls, given, { signal, timeoutMs, send: meterOf(target)?.read });
+  // Retry once, because a shared sandbox sometimes fails.
+  const get: typeof source.get = async (path) => {
+    const response = await source.get(path).catch(() => undefined);
+    return response && response.status < 500 ? response : source.get(path);
+  };
+  const reader = new PageReader({ ...source, get }, given.rows, given.columns?.["id"]);
+  return new PagedList(reader, given.http.slice("GET ".length));
+}
+
+/** A caller's headers, without the `content-*` headers. */
+export function listHeaders(stage: Stage, caller = firstCallerOf(stage)): Record<string, string> {
+  const { headers = {} } = stage.target.file.callers[caller] ?? {};
   return Object.fromEntries(Object.entries(headers).filter(([name]) => !/^content-/i.test(name)));
 }
 

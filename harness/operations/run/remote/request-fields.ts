@@ -8,7 +8,7 @@ import { type Leaf, leavesOf } from "../../../core/leaves.ts";
 import { withValue } from "../../../core/payload-text.ts";
 import { plainText } from "../../../model/target/payload.ts";
 import { otherValueOf } from "../../../model/target/payload-value.ts";
-import type { Target, TargetOperation } from "../../../model/target/target.ts";
+import type { Target, TargetOperation, Variation } from "../../../model/target/target.ts";
 import { DECISIVE } from "../../../model/text/amounts.ts";
 import { isSecretName } from "../../../model/text/secret-names.ts";
 import { ID_NAME } from "../../probes/list/page.ts";
@@ -38,8 +38,11 @@ export function bodyOf(target: Target): unknown {
 }
 
 export function withField(target: Target, { pointer, value }: Leaf): Target {
+  return withBodyText(target, withValue(plainText(operationOf(target)), pointer, value));
+}
+
+export function withBodyText(target: Target, body: string): Target {
   const { request } = operationOf(target);
-  const body = withValue(plainText(operationOf(target)), pointer, value);
   const form = request.form && (parseJson(body) as typeof request.form);
   return withOperation(target, { request: { ...request, ...(form ? { form, body: form } : { body }) } });
 }
@@ -67,6 +70,38 @@ export function outcomeCandidates(target: Target): readonly Leaf[] {
     .map(({ pointer, value }) => ({ pointer, value: otherValueOf(pointer, value) }))
     .filter(({ value }) => value !== undefined)
     .slice(0, cap < 40 ? 1 : cap < 200 ? 2 : 4);
+}
+
+/** A smaller `--max-objects` has no room for the scenarios with an invalid body. */
+const INVALID_FROM_OBJECTS = 200;
+
+/** The field with a zero or an empty text, which does no harm if the service accepts it. */
+export function emptied(field: Leaf): Leaf {
+  return { ...field, value: Number(field.value) > 0 ? (typeof field.value === "number" ? 0 : "0") : "" };
+}
+
+/**
+ * Bodies that the service may refuse. None if `--outcome none` forbids changed fields, or if the contract says what
+ * happens to the key of an invalid request: another layer may refuse a guessed body, outside that promise.
+ */
+export function invalidCandidates(target: Target): readonly Variation[] {
+  const { invalid, outcome } = operationOf(target);
+  if (invalid !== undefined) return [invalid];
+  const { objectsMax = Infinity, findsOutcome } = target.remote ?? {};
+  const { validation } = target.contract.stored;
+  const mayChange = findsOutcome || Object.keys(outcome).length > 0;
+  const isPromised = validation !== "undocumented" && validation.length === 1;
+  if (!mayChange || isPromised || objectsMax < INVALID_FROM_OBJECTS) return [];
+  return outcomeCandidates(target)
+    .slice(0, 2)
+    .map((field) => ({ raw: plainText(operationOf(withField(target, emptied(field)))) }));
+}
+
+/** The target as it is if each experiment finds what it looks for. Its plans are the longest that a run can have. */
+export function asIfLearned(target: Target): Target {
+  const [invalid] = invalidCandidates(target);
+  const outcome = target.remote?.findsOutcome && outcomeCandidates(target).map(({ pointer }) => pointer);
+  return withOperation(target, { ...(outcome && { outcome }), ...(invalid && { invalid }) });
 }
 
 /**

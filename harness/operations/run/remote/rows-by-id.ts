@@ -1,7 +1,8 @@
 /**
  * Matches list rows to operations when no request field can carry a marker. A row belongs to the response with its id,
  * or to the request with its key. Any other row with the request's values is a "twin": a hidden duplicate, or another
- * client's object. A twin counts as a duplicate only if the run sends a unique amount.
+ * client's object. A request whose responses had no id explains one twin. A further twin counts as a duplicate only if
+ * the run sends a unique amount.
  */
 
 import { counted } from "../../../core/counted.ts";
@@ -54,12 +55,14 @@ export function rowsById(
   const recent = sinceFirst(all, [...byOperation.keys()]);
   const others = keyAt ? [] : recent.filter(({ operation }) => !operation);
   const twins = others.filter(({ row }) => echoed.every(({ pointer, value }) => valueAt(row, pointer) === value));
-  const nameless = [...byOperation.values()].filter(
-    (own) => !keyAt && own.some(mayHaveCreated) && own.every((one) => idIn(one, id.inResponse) === ""),
+  const nameless = [...grouped(writes, ({ attempt }) => attempt.operation).values()].filter(
+    (own) => own.some(mayHaveCreated) && own.every((one) => idIn(one, id.inResponse) === ""),
   );
+  giveToNameless(twins, recent, nameless, [...byOperation.keys()]);
+  const unexplained = twins.filter(({ operation }) => !operation);
   const isOwnAmount = tag !== undefined && !others.some(({ row }) => isNear(valueAt(row, tag.pointer), tag));
   const judged = traffic.length > 0 ? grouped(traffic, ({ attempt }) => attempt.reference) : byOperation;
-  if (isOwnAmount) giveToNeighbours(twins.slice(nameless.length), recent, judged);
+  if (isOwnAmount) giveToNeighbours(unexplained, recent, judged);
   const open = twins.filter(({ operation }) => !operation).length;
   const partial = `the list has ${counted(open, "new row")} with the values of the request and an id that no response had. They may be duplicates, or objects of other clients: write \${operation} into a field of --body that the list shows`;
   const rows = all.flatMap((one) => (one.operation ? { operation: one.operation, id: one.id } : []));
@@ -67,8 +70,34 @@ export function rowsById(
 }
 
 /**
- * Assigns each twin to the nearest row whose operation sent a duplicate. Operations that began with a race are
- * preferred.
+ * Gives one twin to each operation that never learned its id, as after a response that the run dropped itself. It gets
+ * the twin nearest to the rows of the operations sent before it. Operations that got a response choose first, because
+ * only their rows must exist. `sent` has all markers in the order of their first requests.
+ */
+function giveToNameless(
+  twins: readonly Owned[],
+  rows: readonly Owned[],
+  nameless: readonly (readonly [Write, ...Write[]])[],
+  sent: readonly string[],
+): void {
+  const turns = new Map(sent.map((reference, turn) => [reference, turn]));
+  const turnOf = (reference = ""): number => turns.get(reference) ?? Infinity;
+  const rankOf = (own: readonly Write[]): number => (own.every(isOpen) ? 2 : own.some(isOpen) ? 0 : 1);
+  const free = new Map(twins.map((twin) => [twin, rows.indexOf(twin)]));
+  for (const [{ attempt }] of nameless.toSorted((one, other) => rankOf(one) - rankOf(other))) {
+    if (free.size === 0) return;
+    const place = rows.findLastIndex(({ operation }) => turnOf(operation) < turnOf(attempt.reference)) + 1;
+    const [twin] = [...free].reduce((one, other) =>
+      Math.abs(other[1] - place) < Math.abs(one[1] - place) ? other : one,
+    );
+    twin.operation = attempt.reference;
+    free.delete(twin);
+  }
+}
+
+/**
+ * Assigns each twin to the nearest row whose operation sent a duplicate. Operations that began with a race or a lost
+ * response are preferred.
  */
 function giveToNeighbours(
   twins: readonly Owned[],
@@ -77,12 +106,13 @@ function giveToNeighbours(
 ): void {
   const named = rows.flatMap(({ operation = "" }, at) => {
     const [first, ...later] = writes.get(operation) ?? [];
-    return first ? { operation, at, spare: later.length, hasRaced: hasRival(first, later) } : [];
+    return first ? { operation, at, spare: later.length, isSuspect: isOpen(first) || hasRival(first, later) } : [];
   });
   for (const twin of twins) {
     // Subtract 0.5, so that the earlier of two equally near rows is chosen as the original.
     const place = rows.indexOf(twin) - 0.5;
-    const distanceOf = ({ at, hasRaced }: (typeof named)[number]) => Math.abs(place - at) + (hasRaced ? 0 : NEAR_ROWS);
+    const distanceOf = ({ at, isSuspect }: (typeof named)[number]) =>
+      Math.abs(place - at) + (isSuspect ? 0 : NEAR_ROWS);
     const [nearest] = named.filter(({ spare }) => spare > 0).sort((one, other) => distanceOf(one) - distanceOf(other));
     twin.operation = nearest?.operation;
     if (nearest) nearest.spare -= 1;
@@ -104,8 +134,13 @@ function sinceFirst<Row extends Owned>(rows: Row[], operations: readonly string[
   return own.length === 0 ? [] : sorted.slice(sorted.findIndex(({ operation }) => operation));
 }
 
-function mayHaveCreated({ outcome }: Write): boolean {
-  return outcome?.kind !== "responded" || learnedStatus(outcome) < 400 || learnedStatus(outcome) >= 500;
+function mayHaveCreated(write: Write): boolean {
+  return isOpen(write) || (write.outcome?.kind === "responded" && learnedStatus(write.outcome) < 400);
+}
+
+/** Whether the request ended without saying what it did. */
+function isOpen({ outcome }: Write): boolean {
+  return outcome?.kind !== "responded" || learnedStatus(outcome) >= 500;
 }
 
 /** Whether an amount is so close to this run's unique amount that another client could also send that one. */

@@ -87,7 +87,7 @@ export class AttemptBuilder {
   }
 
   build(plan: AttemptPlan, isPersistent = false): BuiltAttempt {
-    const { file } = this.#stage.target;
+    const { file, remote } = this.#stage.target;
     const contract = contractOf(this.#stage.target, plan.endpoint);
     const described = file.operations[plan.endpoint];
     if (described === undefined || file.callers[plan.caller] === undefined) {
@@ -131,10 +131,11 @@ export class AttemptBuilder {
       // Idemproof identifies a message at the broker by this property and its body.
       ...(key !== null && "header" in placement && { "message-id": key }),
     };
+    const line = (plan.onOtherResource && remote?.otherRequest) || operation.request;
     const request: HttpRequest = {
-      method: isMessage ? "PUBLISH" : operation.request.method,
+      method: isMessage ? "PUBLISH" : line.method,
       path: pathOf(
-        filledPath(operation.request.path, {
+        filledPath(line.path, {
           ...values,
           operation: reference,
           // Without a key in the path, `${key}` becomes empty.

@@ -131,7 +131,7 @@ export const GAP_TOPICS: Readonly<Partial<Record<SkipKind, GapTopic>>> = {
   "one-caller": {
     topic: "one key from two users",
     fix: "callers: { alice: { headers: … }, bob: { headers: … } }",
-    flag: "--other-user 'authorization: …', in a run without --effects, whose list may lack that user's objects",
+    flag: "--other-user 'authorization: …'",
     entry: "callers",
     rank: RANKS.likely,
   },
@@ -145,6 +145,7 @@ export const GAP_TOPICS: Readonly<Partial<Record<SkipKind, GapTopic>>> = {
   "no-invalid": {
     topic: "a retry after a validation error",
     fix: "operations.<name>.invalid: { amount: -1 }",
+    flag: `--invalid '{"amount":-1}'`,
     entry: "operations.<name>.invalid",
     rank: RANKS.possible,
   },
@@ -179,12 +180,14 @@ export const GAP_TOPICS: Readonly<Partial<Record<SkipKind, GapTopic>>> = {
   "one-credential": {
     topic: "a retry with a renewed token",
     fix: "callers.<name>.also: [{ headers: … }]",
+    flag: "--other-credential 'authorization: …'",
     entry: "callers.<name>.also",
     rank: RANKS.minor,
   },
   "one-operation": {
     topic: "your other endpoints, and one key on two of them",
     fix: "operations: { <second name>: … }",
+    flag: "--other-request 'POST <another route>'",
     rank: RANKS.possible,
   },
   "no-failpoints": {
