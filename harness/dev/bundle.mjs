@@ -1,27 +1,25 @@
 /**
- * Joins the compiled command line into a few files in `dist/bundle`, because Node.js is slow to load 2,000 small ones.
+ * Joins the compiled command line and the judge of a load into a few files in `dist/bundle`, because Node.js is slow to load 2,000 small ones.
  * The bundle has only our own code, with its names. A `//#region` comment names the file of each part.
- * The API, threads, and child processes load the compiled files, and share no state with the command line.
+ * The API, other threads, and child processes load the compiled files, and share no state with the command line.
  */
 import { readdirSync, writeFileSync } from "node:fs";
 import { dirname, isAbsolute, relative, resolve } from "node:path";
 import { build } from "rolldown";
 
 const FOLDER = resolve("dist/bundle");
-/** Any later run of the compiler overwrites this text, so an outdated bundle never starts. */
-const MAIN = `#!/usr/bin/env node
-import { existsSync } from "node:fs";
-
-const bundled = new URL("../../bundle/start.js", import.meta.url);
-await import(existsSync(bundled) ? bundled.href : "./start.js");
-`;
+/** Each entry point that starts the bundle, with the module beside it that does its work. */
+const ENTRIES = {
+  "dist/harness/cli/main.js": "start.js",
+  "dist/harness/load/judging/judge-worker.js": "judge-loop.js",
+};
 /** How `api/scenarios.ts` loads a scenario. Left as it is, it would load a second copy of the modules that they use. */
 const SCENARIO_IMPORT = "import(__rewriteRelativeImportExtension(pathToFileURL(join(FOLDER, file)).href))";
 const SCENARIOS = "\0scenarios";
 
 export async function bundle() {
   await build({
-    input: "dist/harness/cli/start.js",
+    input: Object.entries(ENTRIES).map(([entry, name]) => resolve(dirname(entry), name)),
     platform: "node",
     external: (name) => name !== SCENARIOS && !name.startsWith(".") && !isAbsolute(name),
     plugins: [
@@ -36,7 +34,20 @@ export async function bundle() {
     checks: { ineffectiveDynamicImport: false, pluginTimings: false },
     output: { dir: FOLDER, comments: false, keepNames: true, strictExecutionOrder: true },
   });
-  writeFileSync("dist/harness/cli/main.js", MAIN);
+  for (const [entry, name] of Object.entries(ENTRIES)) writeFileSync(entry, starterOf(entry, name));
+}
+
+/**
+ * Any later run of the compiler overwrites this text, so an outdated bundle never starts.
+ * @type {(entry: string, name: string) => string}
+ */
+function starterOf(entry, name) {
+  return `#!/usr/bin/env node
+import { existsSync } from "node:fs";
+
+const bundled = new URL("${relative(dirname(entry), FOLDER)}/${name}", import.meta.url);
+await import(existsSync(bundled) ? bundled.href : "./${name}");
+`;
 }
 
 /**
