@@ -28,7 +28,7 @@ import type { Measures } from "./metrics/load-metrics.ts";
 import { watchOtherWork } from "./other-work.ts";
 import { type LoadOptions, type ReadyTarget, readyTarget } from "./ready-target.ts";
 import { blindLoadWarning } from "./remote/blind-load.ts";
-import { isListed, listedEffects } from "./remote/listed-effects.ts";
+import { isListed, keepUpWithList, listedEffects } from "./remote/listed-effects.ts";
 import type { LoadReport } from "./report/load-report.ts";
 import { countText } from "./report/load-words.ts";
 import { Sender } from "./sender/sender.ts";
@@ -84,7 +84,10 @@ async function measure(mix: OperationMix, options: LoadOptions): Promise<Measure
     announceEnd();
     signal.addEventListener("abort", announceEnd);
   });
-  const { lastMarker, stillDown, gap } = await runTraffic(load, { stop, judge, usualMs, progress });
+  const [{ lastMarker, stillDown, gap }] = await Promise.all([
+    runTraffic(load, { stop, judge, usualMs, progress }),
+    isListed(load.stage) && keepUpWithList(load),
+  ]);
   const found = await lastFindings(load, judge, lastMarker, progress);
   const gaps = [gap, unacknowledgedGap(ready.followUps)].filter((one) => one !== null);
   const rules = await lastRules(load, gap !== null || stillDown !== null || stop.signal.reason !== DONE);

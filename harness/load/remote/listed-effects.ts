@@ -1,5 +1,5 @@
 /**
- * Reads effects from the service's HTTP list endpoint. A load does this only after its traffic, because the endpoint is
+ * Reads effects from the service's HTTP list endpoint. A load does this mostly after its traffic, because the endpoint is
  * slow and counts towards the same rate limit.
  */
 
@@ -13,6 +13,10 @@ import { TIME_IS_OVER } from "../deadline.ts";
 import type { PacedLoad } from "../shapes/running-load.ts";
 import { allowanceOf } from "./allowance.ts";
 
+/** The fewest operations between two readings during the traffic. */
+const OPERATIONS_MIN = 8;
+const LOOK_MS = 20;
+
 /**
  * Whether the effects are read once from an HTTP list. Not with setups, which only the judge's thread knows, and not if
  * that thread must keep up with table changes.
@@ -20,6 +24,21 @@ import { allowanceOf } from "./allowance.ts";
 export function isListed({ groundTruth, setupRows, target }: Stage): boolean {
   const { tables, dependencies } = target.file;
   return groundTruth.list !== undefined && setupRows.rules.size === 0 && !tables?.on && !dependencies;
+}
+
+/**
+ * Reads the list's first page now and then until the traffic is over. A list with only its newest objects then still
+ * shows all of them. The readings get rarer while that page grows.
+ */
+export async function keepUpWithList({ stage, meter, signal }: PacedLoad): Promise<void> {
+  const started = (): number => meter.steps.reduce((sum, { operations }) => sum + operations, 0);
+  for (let due = OPERATIONS_MIN; due < Infinity && !signal.aborted; await sleep(LOOK_MS)) {
+    const count = started();
+    if (count < due) continue;
+    // After a failed reading, the next one may still overlap. The last reading reports a lasting failure.
+    const room = await stage.groundTruth.list?.keepUp().catch(() => 0);
+    due = count + Math.max(OPERATIONS_MIN, room ?? Infinity);
+  }
 }
 
 export async function listedEffects({ stage, deadline }: PacedLoad, progress: Progress): Promise<GroundTruthReading> {

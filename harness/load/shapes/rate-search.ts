@@ -9,12 +9,14 @@ const FIRST_RATE_MIN = 3;
 const RATE_MIN = 0.5;
 /** The search ends when the lowest failed rate is within this factor of the highest sustained rate. */
 const PRECISION = 1.04;
+/** Short trials are enough until the highest rate is known within this factor. */
+const ROUGH_PRECISION = 1.15;
 const TRIALS_MAX = 30;
 const CONFIRMED_PRECISION = 1.05;
 const CONFIRMATIONS_MAX = 8;
 
 /**
- * Runs the load at one rate. A `rough` trial is short, and is used while the rate still doubles. The result is
+ * Runs the load at one rate. A `rough` trial is short, and is used while the rate is still far from known. The result is
  * `unknown` if the load was stopped.
  */
 export type Trial = (rate: number, kind: "rough" | "fine" | "confirm") => Promise<"held" | "failed" | "unknown">;
@@ -42,8 +44,8 @@ export async function highestRate(trial: Trial, journeyMs = 0): Promise<number |
 }
 
 /**
- * Finds the highest rate that passes short trials. The next higher rate must fail twice, because a cold cache or a
- * machine pause can fail one trial.
+ * Finds the highest rate that passes short trials. A cold cache or a machine pause can fail one trial. So
+ * the rate that ends the doubling must fail twice, and so must the rate above the result.
  */
 async function candidateOf(trial: Trial, firstRate: number): Promise<number | null> {
   let held = 0;
@@ -52,8 +54,9 @@ async function candidateOf(trial: Trial, firstRate: number): Promise<number | nu
     const failed = Math.min(...failures);
     const isClose = failed <= held * PRECISION || failed <= RATE_MIN;
     if (isClose && failures.filter((one) => one <= failed * PRECISION).length > 1) break;
-    const rate = count === 0 ? firstRate : isClose ? failed : nextRate(held, failed);
-    const result = await trial(rate, failures.length === 0 ? "rough" : "fine");
+    const isUnsure = isClose || (failures.length === 1 && failed === 2 * held);
+    const rate = count === 0 ? firstRate : isUnsure ? failed : nextRate(held, failed);
+    const result = await trial(rate, failed > held * ROUGH_PRECISION ? "rough" : "fine");
     if (result === "unknown") return null;
     if (result === "held") held = rate;
     failures = result === "held" ? failures.filter((one) => one > rate) : [...failures, rate];

@@ -23,6 +23,15 @@ describe("the search", () => {
       { seed: 1, numRuns: 300 },
     ));
 
+  test("spends only two trials more after a pause of the machine has failed a low rate", async () => {
+    const trialsWith = async (unlucky: number): Promise<number> => {
+      let count = 0;
+      await highestRate(async (rate) => (++count !== unlucky && rate <= 1_000 ? "held" : "failed"));
+      return count;
+    };
+    expect(await trialsWith(3)).toBeLessThanOrEqual((await trialsWith(0)) + 2);
+  });
+
   test("lowers a rate that only short trials hold, as with a token bucket", async () => {
     const found = await highestRate(async (rate, kind) =>
       rate <= (kind === "confirm" ? 100 : 125) ? "held" : "failed",

@@ -46,6 +46,22 @@ test.each(["dead-end", "cut-off"] as const)("a list that is a %s is only partly 
   expect((await readAfterRun(paging, 0, false)).partial).toContain("ask for a larger page");
 });
 
+test.each([
+  [30, 201, false],
+  [120, 50, true],
+])("a list of the newest 50 rows that is read every %i rows shows %i of them", async (every, count, isPartial) => {
+  const rows = [{ id: "own-first" }];
+  const get = async () => {
+    const text = JSON.stringify(rows.slice(-50).toReversed());
+    return { kind: "responded", status: 200, headers: {}, body: { text, bytes: text.length } } as const;
+  };
+  const list = new PagedList(new PageReader({ line: "GET /p", base, get }), "/p");
+  await list.locate((row) => valueAt(row, "/id") === "own-first", new AbortController().signal);
+  for (const row of rowsNamed("own", 200)) if (rows.push(row) % every === 0) await list.keepUp();
+  const read = await list.read();
+  expect([read.rows.length, read.partial !== undefined]).toEqual([count, isPartial]);
+});
+
 test("only the query of a link to another host is used", async () => {
   const { own, paths } = await readAfterRun("link", 100, false, new URL("http://127.0.0.1:2"));
   expect(own).toBe(121);

@@ -6,6 +6,7 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { messageOf } from "../../../core/fail.ts";
 import { endOf, type ListEnd } from "./list-end.ts";
+import { ListTrail } from "./list-trail.ts";
 import { listsIn, type Page } from "./page.ts";
 import type { PageReader } from "./page-reader.ts";
 import { nearEnd, widened } from "./shortcuts.ts";
@@ -29,6 +30,9 @@ const GUESS_AFTER_MS = 3_000;
 /** While the list's sort order is unknown, the search rechecks the first page after reading this many later pages. */
 const PAGES_PER_TURN = 4;
 
+/** How often a list is read while a page of new rows arrives. Duplicates and other clients add rows too. */
+const READINGS_PER_PAGE = 3;
+
 export class PagedList {
   readonly reader: PageReader;
   /** The longest time that an object took to appear. */
@@ -46,6 +50,7 @@ export class PagedList {
   #grows: "at-head" | "at-end" | "anywhere" | "unknown" = "anywhere";
   /** The paths of the pages visited while searching for the end of the list. */
   #trail: string[] = [];
+  #newest: ListTrail | undefined;
   #towardsEnd: AsyncGenerator<Page, void> | undefined;
 
   constructor(reader: PageReader, path: string) {
@@ -86,6 +91,17 @@ export class PagedList {
   }
 
   /**
+   * Reads the first page while the run writes, in case the list shows only its newest rows. Returns how many new rows
+   * may come before the next call, or Infinity if none is of use.
+   */
+  async keepUp(): Promise<number> {
+    if (this.#isWidened || this.firstRow === undefined) return Infinity;
+    this.#newest ??= new ListTrail(this.reader, this.firstRow);
+    const { rows } = await this.reader.page(this.#path);
+    return this.#newest.with(rows) ? rows.length / READINGS_PER_PAGE : Infinity;
+  }
+
+  /**
    * Reads the part of the list with this run's rows. If `guesses` is set, it also tries pages that the list does not
    * announce.
    */
@@ -109,6 +125,12 @@ export class PagedList {
     const { source } = this.reader;
     const identityOf = this.reader.recogniserFor(read);
     if (this.firstRow === undefined || read.rows.map(identityOf).includes(identityOf(this.firstRow))) return read;
+    const rows = this.#newest?.with(read.rows);
+    if (rows !== undefined) {
+      // A row that no reading has shown is not proved lost.
+      this.end = "open";
+      return { ...read, rows };
+    }
     const partial = `${source.line} no longer shows the first object of the run: ask for a larger page, such as with ?limit=1000`;
     return { partial, ...read };
   }
