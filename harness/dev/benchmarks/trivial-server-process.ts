@@ -1,6 +1,6 @@
 /**
  * The trivial server of the load benchmark. It reads each request to its end and responds with a small JSON body. It
- * sends its port to the benchmark, and ends when the benchmark does.
+ * sends its port to the benchmark, and ends when the benchmark does. `GET /writes` returns and resets its count.
  */
 import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
@@ -9,7 +9,15 @@ import type { AddressInfo } from "node:net";
 const KEEP_ALIVE_MS = 120_000;
 const RESPONSE = '{"id":"1","amount":1999,"currency":"usd"}';
 
+let writes = 0;
+
 const server = createServer({ keepAliveTimeout: KEEP_ALIVE_MS }, (request, response) => {
+  if (request.method === "GET" && request.url === "/writes") {
+    response.end(String(writes));
+    writes = 0;
+    return;
+  }
+  writes += 1;
   request.resume();
   request.on("end", () => {
     response.writeHead(201, { "content-type": "application/json" });
