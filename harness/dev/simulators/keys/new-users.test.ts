@@ -44,4 +44,8 @@ test.for<Case>([
     { ...SIGN_UP, pay: ({ has }) => (has("payments") ? 200 : {}) },
     [open("does not run after")],
   ],
-])("%s", async ([, setting, lines]) => expect(await candidatesOf(tryOtherUsers, setting)).toEqual(lines));
+])("%s", async ([, setting, lines]) => {
+  // A sign-up gives no second credential of the first user.
+  const noRetry = expect.stringMatching(/^retry open: no second credential/);
+  expect(await candidatesOf(tryOtherUsers, setting)).toEqual([...lines, noRetry]);
+});

@@ -102,7 +102,7 @@ function partsOn(setting: Setting, main: JourneyRequest) {
     plays: {
       send,
       restoring: {},
-      keepAs: (story: string) => checkpoints.set(story, now),
+      keepAs: (story: string) => checkpoints.set(story, now).get(story),
       lookBeforeJobs() {},
       ...setting.plays,
     },

@@ -18,6 +18,8 @@ export interface Call extends Pick<HttpRequest, "path" | "headers"> {
 }
 
 export interface Shop {
+  /** Handles `POST /grants`. Returns the id of a row in `sessions`, which is a token, or an error status. */
+  grant?(call: Call, insert: (place: string, cells: Cells) => string): string | number;
   /** Returns the row that a payment stores, or an error status. By default, a payment stores its body. */
   pay?(call: Call): Cells | number;
   /** Returns the value by which the shop recognises a repeat. By default, that is the user and the key. */
@@ -68,6 +70,10 @@ export function serve(shop: Shop, request: HttpRequest, before: Checkpoint) {
   if (path === "/login") return end(200, insert("sessions", { user: String(Object.values(body)).slice(0, 1) }));
   if (path === "/carts") return end(200, insert("carts", { ...body, user }));
   const call: Call = { path, headers, body, user, key: headers["idempotency-key"], has: (...at) => !!find(...at) };
+  if (path === "/grants") {
+    const granted = shop.grant?.(call, insert);
+    return typeof granted === "number" ? end(granted) : end(200, granted);
+  }
   const identity = shop.identify ? shop.identify(call) : call.key && [user, call.key];
   const saved = find("keys", { identity: String(identity) });
   if (saved) return end(saved["text"] === text ? 200 : (shop.onMismatch ?? 200), saved["payment"]);

@@ -8,6 +8,7 @@ import type { Question } from "../../../../model/run/footprint.ts";
 import type { TrialPlan } from "../../../../model/run/trial-plan.ts";
 import type { JourneyRequest } from "../../../record/journey-requests.ts";
 import { isOfUser, userOf } from "../../experiments/requests/credentials.ts";
+import { issuesOf } from "../../experiments/requests/issuers.ts";
 import { areInOrder } from "../../experiments/requests/ordered-updates.ts";
 import { ask, wrongPlayOf } from "../../experiments/unpromised.ts";
 import type { JourneyRoute } from "../../journey-route.ts";
@@ -24,7 +25,8 @@ export function mayBeEvent(one: JourneyRequest, all: readonly JourneyRequest[]):
   // A webhook's URL seldom contains an object's id. So a request to such a URL must also have an event id.
   if (request.method === "POST" && (key !== undefined || !one.route.includes(":id")) && !isOfUser(one, all))
     return true;
-  return all.some((other) => areInOrder(one, other) || areInOrder(other, one)) && userOf(one, all) === undefined;
+  if (!all.some((other) => areInOrder(one, other) || areInOrder(other, one))) return false;
+  return userOf(one, all) === undefined && issuesOf(one, all).length === 0;
 }
 
 /** Whether the request is an event, or has an id of its own and may be one. */

@@ -6,7 +6,7 @@ import { meantStatus } from "../../../../model/target/inner-error.ts";
 import type { Start } from "../../../play/baselines/baselines.ts";
 import type { JourneyRequest } from "../../../record/journey-requests.ts";
 import { storesOwnerOfBoth } from "../../experiments/requests/credential-rows.ts";
-import { userOf } from "../../experiments/requests/credentials.ts";
+import { areOfOneUser } from "../../experiments/requests/credentials.ts";
 import { copyOf, haveOneUser, withCredentialsOf } from "../../experiments/requests/variants.ts";
 import { type BuiltRival, buildRival } from "../../experiments/rivals/build-rival.ts";
 import { recordingOf } from "../../experiments/rivals/recording.ts";
@@ -67,8 +67,8 @@ export async function afterFirst(route: JourneyRoute, other: string, from: Start
 async function isOtherUser(route: JourneyRoute, built: BuiltRival, { sent, rival, start }: SecondUser) {
   const [{ request, run, all, comparison }, recording] = [route, recordingOf(route)];
   if (haveOneUser(request, sent)) return false;
-  const [ours, theirs] = [userOf(request, all), userOf(sent, [...recording.before(request), ...built.sent, sent])];
-  if (ours && theirs) return ours !== theirs;
+  const isSameUser = areOfOneUser(request, sent, all, [...recording.before(request), ...built.sent, sent]);
+  if (isSameUser !== undefined) return !isSameUser;
   if (storesOwnerOfBoth(sent, request, run.records)) return false;
   if (built.setup.isNewCustomer && repeatsSignIn(recording.signInOf(request), built.sent)) return false;
   const asFirst = join(route, copyOf(sent, "from the first user", withCredentialsOf(request, sent.request)));

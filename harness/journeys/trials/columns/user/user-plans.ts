@@ -11,8 +11,9 @@ import { sequenceTrial } from "../../../plans/route-plans.ts";
 import type { Baseline, Start } from "../../../play/baselines/baselines.ts";
 import type { FixedRequest } from "../../../play/route-requests.ts";
 import { storesOwnerOfBoth } from "../../experiments/requests/credential-rows.ts";
-import { AFTER_SIGN_IN, afterSecondSignIn, userOf } from "../../experiments/requests/credentials.ts";
+import { areOfOneUser } from "../../experiments/requests/credentials.ts";
 import { effectAlone, UNAUTHORIZED } from "../../experiments/requests/lone-effect.ts";
+import { AFTER_SIGN_IN, areIssuedToOneOwner, secondCredential } from "../../experiments/requests/second-credential.ts";
 import {
   asOtherUsers,
   copyOf,
@@ -100,25 +101,24 @@ export async function secondCredentialPlans(route: JourneyRoute): Promise<readon
     const second = join(route, copyOf(route.request, SECOND_CREDENTIAL, recorded.other.request));
     return [sequenceTrial("repeat", [name, second], { expects: [[name]] })];
   }
-  const second = await afterSecondSignIn(route);
-  if (typeof second === "string") noteUnplayed(route, "retry", `${name} ${SECOND_CREDENTIAL}`, second);
-  return typeof second === "object"
-    ? [sequenceTrial("repeat", [join(route, second)], { story: AFTER_SIGN_IN, expects: [[]] })]
-    : [];
+  const { second, unplayed } = await secondCredential(route);
+  if (unplayed) noteUnplayed(route, "retry", `${name} ${SECOND_CREDENTIAL}`, unplayed);
+  return second ? [sequenceTrial("repeat", [join(route, second)], { story: AFTER_SIGN_IN, expects: [[]] })] : [];
 }
 
 /** Tries the request with other credentials from the recording. `isSameUser` is undefined if their owner is unknown. */
 async function othersOf(route: JourneyRoute) {
   const { request, all } = route;
   const others = [];
-  for (const other of asOtherUsers(request, all)) others.push({ other, effect: await effectAlone(route, other) });
+  for (const other of asOtherUsers(request, all)) {
+    const isKnown =
+      areOfOneUser(request, other.donor, all) ?? ((await areIssuedToOneOwner(route, other.donor)) || undefined);
+    others.push({ other, effect: await effectAlone(route, other), isKnown });
+  }
   const showsUser = others.some(({ effect }) => effect === "other") || storesOwner(route);
-  const ours = userOf(request, all);
-  return others.map(({ other, effect }) => {
-    const theirs = userOf(other.donor, all);
+  return others.map(({ other, effect, isKnown }) => {
     const isShown = effect === "same" && (showsUser || storesOwnerOfBoth(request, other.donor, route.run.records));
-    const isSameUser = ours && theirs ? ours === theirs : isShown || undefined;
-    return { other, effect, isSameUser };
+    return { other, effect, isSameUser: isKnown ?? (isShown || undefined) };
   });
 }
 
@@ -176,7 +176,7 @@ async function laterUserPlan(route: JourneyRoute, other: OfOtherUser) {
   const withFreshKey = (one: FixedRequest) => baselines.of([join(route, withNewKey({ ...request, ...one }, 1))], from);
   const [ours, theirs] = [await withFreshKey(request), await withFreshKey(other)];
   if (theirs.trial.end.responses[0]?.status === UNAUTHORIZED) return undefined;
-  const isNamed = [request, other.donor].every((one) => userOf(one, route.all) !== undefined);
+  const isNamed = areOfOneUser(request, other.donor, route.all) === false;
   // Only a different effect proves a different user, because a second session of the same user would write the same rows.
   const differs = ours.play.open.length === 0 && !comparison.isEqual(ours.trial.end.changes, theirs.trial.end.changes);
   const wouldRun = theirs.play.open.length === 0;
