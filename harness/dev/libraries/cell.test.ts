@@ -2,7 +2,7 @@ import { expect, test } from "vitest";
 import { cellOf, type Observed } from "./cell.ts";
 import { libraries } from "./library.ts";
 import { cellMark } from "./marks.ts";
-import type { Situation, Symptom } from "./vocabulary.ts";
+import type { Form, Situation, Symptom } from "./vocabulary.ts";
 
 const all = await libraries();
 
@@ -63,4 +63,19 @@ test("the harm of every retry is left out of another cell, unless that cell woul
 test("a library that refuses every retry gets no pass for refusing another user", () => {
   const ofUser = [{ situation: "user", scenario: "one", attempts: 2, isDecided: true }] as const;
   expect(markOf("user", { played: ofUser, plain: [ofScript("retry", "refused")] })).toBe("❔ undecided");
+});
+
+test("a harm of one form of response is confirmed and documented only for that form", () => {
+  const seen = (form: Form) => ({ ...ofRun("form", "twice"), form });
+  const plain = (["empty", "streamed", "large"] as const).map((form) => ({ ...ofScript("form", "twice"), form }));
+  const sightings = (["empty", "streamed", "binary", "large"] as const).map(seen);
+  expect(markOf("form", { sightings, plain }, "idemkit")).toBe(
+    "📄 twice: empty, large<br>❌ twice: streamed<br>❌ twice (unconfirmed): binary",
+  );
+});
+
+test("the forms of response are clean only if the run of each form was decided", () => {
+  const run = (form: Form, isDecided: boolean) => ({ ...ofRun("form", "twice"), form, attempts: 2, isDecided });
+  expect(markOf("form", { played: [run("empty", true), run("large", true)] })).toBe("✅");
+  expect(markOf("form", { played: [run("empty", true), run("large", false)] })).toBe("❔ undecided");
 });

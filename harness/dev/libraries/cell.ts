@@ -6,7 +6,7 @@ import type { Target } from "../../model/target/target.ts";
 import { isDocumented } from "./documented.ts";
 import type { PlainResult } from "./plain/results.ts";
 import type { Played, Sighting } from "./sightings.ts";
-import { type Situation, SYMPTOM_IDS, type Symptom } from "./vocabulary.ts";
+import { FORM_IDS, type Form, type Situation, SYMPTOM_IDS, type Symptom } from "./vocabulary.ts";
 
 export interface Observed {
   readonly sightings: readonly Sighting[];
@@ -25,6 +25,7 @@ export interface Cell {
 
 export interface Finding {
   readonly symptom: Symptom;
+  readonly form: Form | undefined;
   readonly isDocumented: boolean;
   /** The evidence from the Idemproof run. Empty if only the plain script saw the symptom. */
   readonly sightings: readonly Sighting[];
@@ -36,13 +37,17 @@ export function cellOf(target: Target, situation: Situation, observed: Observed)
   const here = <One extends { readonly situation: Situation }>(all: readonly One[]): readonly One[] =>
     all.filter((one) => one.situation === situation);
   const [played, plain] = [here(observed.played), here(observed.plain)];
-  const all = SYMPTOM_IDS.map(
-    (symptom): Finding => ({
-      symptom,
-      isDocumented: isDocumented(target, situation, symptom),
-      sightings: here(observed.sightings).filter((one) => one.symptom === symptom),
-      confirmations: plain.filter(({ symptoms }) => symptoms.includes(symptom)),
-    }),
+  const forms = situation === "form" ? FORM_IDS : [undefined];
+  const all = SYMPTOM_IDS.flatMap((symptom) =>
+    forms.map(
+      (form): Finding => ({
+        symptom,
+        form,
+        isDocumented: isDocumented(target, situation, symptom, form),
+        sightings: here(observed.sightings).filter((one) => one.symptom === symptom && one.form === form),
+        confirmations: plain.filter((one) => one.symptoms.includes(symptom) && one.form === form),
+      }),
+    ),
   ).filter(({ sightings, confirmations }) => sightings.length > 0 || confirmations.some((one) => !one.onlyConfirms));
   // A symptom of every ordinary retry says nothing new about other situations. Omit it there, unless the cell would
   // then look clean.
@@ -61,5 +66,7 @@ function isOfEveryRetry(symptom: Symptom, { plain }: Observed): boolean {
 
 function stateWithoutFindings(played: readonly Played[]): Cell["state"] {
   if (played.length === 0) return "not-tested";
+  // Several scenarios may make one situation, but each form of response has only one run.
+  if (played.some(({ form, isDecided }) => form !== undefined && !isDecided)) return "undecided";
   return played.some(({ isDecided }) => isDecided) ? "clean" : "undecided";
 }

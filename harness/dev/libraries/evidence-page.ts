@@ -5,13 +5,15 @@
 import { counted } from "../../core/counted.ts";
 import { cell as escaped } from "../../report/reporters/markdown/markdown-cell.ts";
 import type { Cell, Finding } from "./cell.ts";
+import { FORM_LIMITS } from "./documented.ts";
 import { DRAFT } from "./draft.ts";
+import { FORM_RUNS } from "./form-runs.ts";
 import type { Library } from "./library.ts";
 import { cellMark, findingMark } from "./marks.ts";
 import type { PlainResult } from "./plain/results.ts";
 import type { Row } from "./row.ts";
 import type { Played } from "./sightings.ts";
-import { SITUATIONS, SYMPTOMS } from "./vocabulary.ts";
+import { FORMS, SITUATIONS, SYMPTOMS } from "./vocabulary.ts";
 
 export const WRITTEN_BY = "<!-- `npm run libraries` writes this page. -->";
 export const DRAFT_TITLE = "follows the IETF draft";
@@ -34,7 +36,9 @@ export function evidencePage(row: Row): string {
     `# ${library.title}`,
     `The evidence for one row of [the table](../libraries.md). [The server](../../../targets/third-party/${library.id}) uses ${packages.join(" and ")},\n` +
       `with ${counted(start?.replicas ?? 1, "replica")} and keys in ${library.store}. The run of ${run.day} made ${counted(run.attempts, "attempt")}.`,
-    ...limits.map(({ says, source }) => `The library documents: "${escaped(says)}" (${source}).`),
+    ...[...limits, ...(FORM_LIMITS[library.id] ?? [])].map(
+      ({ says, source }) => `The library documents: "${escaped(says)}" (${source}).`,
+    ),
     ...cells.flatMap((cell) => cellParagraphs(row, cell)),
     ...draftParagraphs(row),
     ...outsideParagraphs(row),
@@ -55,10 +59,12 @@ function cellParagraphs(row: Row, cell: Cell): readonly string[] {
     `${cellMark(cell)} The run saw no harm. Attempts in each scenario: ${attemptsText(decided) || "none"}.`,
     ...(cell.state === "masked" ? ["That proves little, because the library refuses every retry."] : []),
     ...(open.length > 0 ? [`These scenarios were inconclusive, and do not count: ${attemptsText(open)}.`] : []),
-    runCommand(
-      row,
-      cell.played.map(({ scenario }) => scenario),
-    ),
+    cell.situation === "form"
+      ? formCommand(row)
+      : runCommand(
+          row,
+          cell.played.map(({ scenario }) => scenario),
+        ),
     ...plain,
   ];
 }
@@ -69,7 +75,8 @@ function whyNotTested({ isReceiver, store }: Library, { situation }: Cell): stri
 }
 
 function findingParagraphs(row: Row, finding: Finding): readonly string[] {
-  const lead = `**${findingMark(finding)}**: ${SYMPTOMS[finding.symptom]}.`;
+  const after = finding.form ? ` after ${FORMS[finding.form]}` : "";
+  const lead = `**${findingMark(finding)}**${after}: ${SYMPTOMS[finding.symptom]}.`;
   const keys = new Map<string, Set<string>>();
   for (const { scenario, key } of finding.sightings) keys.set(scenario, (keys.get(scenario) ?? new Set()).add(key));
   // The scenario with the most affected keys is the most likely to reproduce the symptom.
@@ -80,7 +87,7 @@ function findingParagraphs(row: Row, finding: Finding): readonly string[] {
   return [
     `${lead} Keys in each scenario: ${counts}. One key of \`${example.scenario}\`:`,
     example.steps.map((step) => `- ${shortened(step)}`).join("\n"),
-    runCommand(row, [example.scenario]),
+    finding.form ? formCommand(row) : runCommand(row, [example.scenario]),
   ];
 }
 
@@ -110,12 +117,18 @@ function plainLine({ title, steps, symptoms }: PlainResult): string {
   return `- ${title}: **${symptoms.join(", ") || "no harm"}**. ${capitalised(steps.join(" → "))}`;
 }
 
-function attemptsText(played: readonly Pick<Played, "scenario" | "attempts">[]): string {
-  return played.map(({ scenario, attempts }) => `\`${scenario}\` ${attempts}`).join(", ");
+function attemptsText(played: readonly Pick<Played, "scenario" | "form" | "attempts">[]): string {
+  return played
+    .map(({ scenario, form, attempts }) => `\`${scenario}\`${form ? ` (${form})` : ""} ${attempts}`)
+    .join(", ");
 }
 
 function runCommand({ library, run }: Row, scenarios: readonly string[]): string {
   return commandBlock(`npm run -s idemproof -- run ${library.id} --seed ${run.seed} --only ${scenarios.join()}`);
+}
+
+function formCommand({ library }: Row): string {
+  return commandBlock(`npm run -s libraries:confirm -- ${library.id} ${FORM_RUNS}`);
 }
 
 function commandBlock(command: string): string {

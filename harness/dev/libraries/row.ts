@@ -1,5 +1,6 @@
 /**
- * Builds one row of the table from a library's finished run, the plain script, and the check against the IETF draft.
+ * Builds one row of the table from a library's finished run, the plain script, the runs for the forms of response,
+ * and the check against the IETF draft.
  */
 import { existsSync } from "node:fs";
 import { readFile, writeFile } from "node:fs/promises";
@@ -9,6 +10,7 @@ import { invariants } from "../../operations/judge/invariants/list.ts";
 import { judge } from "../../operations/judge/judge.ts";
 import { type Cell, cellOf } from "./cell.ts";
 import { type DraftResult, draftResult } from "./draft.ts";
+import { type FormResults, formResults } from "./form-runs.ts";
 import type { Library } from "./library.ts";
 import { type PlainResult, plainResults } from "./plain/results.ts";
 import { outsideSymptomsIn, playedIn, sightingsIn } from "./sightings.ts";
@@ -25,6 +27,7 @@ export interface Row {
 
 interface Additions {
   readonly plain: readonly PlainResult[];
+  readonly forms: FormResults;
   readonly draft: DraftResult;
 }
 
@@ -35,8 +38,12 @@ export async function rowOf(library: Library, directory: string): Promise<Row> {
   if (history.run === null || history.ending !== "done" || judgement.reasons.length > 0)
     throw new Error(`the run of ${library.id} is not reliable; run the command again. ${judgement.reasons.join("; ")}`);
   const { runId, startedAt, seed } = history.run;
-  const { plain, draft } = await additionsTo(library, join(directory, `plain-${runId}.json`));
-  const observed = { sightings: sightingsIn(judgement), played: playedIn(judgement), plain };
+  const { plain, forms, draft } = await additionsTo(library, join(directory, `plain-${runId}.json`));
+  const observed = {
+    sightings: [...sightingsIn(judgement), ...forms.sightings],
+    played: [...playedIn(judgement), ...forms.played],
+    plain,
+  };
   return {
     library,
     run: {
@@ -51,11 +58,15 @@ export async function rowOf(library: Library, directory: string): Promise<Row> {
   };
 }
 
-/** Runs the plain script and the draft check. The results are cached in `file`, in the folder of the run. */
+/** Runs the plain script, the forms, and the draft check. The results are cached in `file`, in the folder of the run. */
 async function additionsTo(library: Library, file: string): Promise<Additions> {
   if (existsSync(file)) return JSON.parse(await readFile(file, "utf8")) as Additions;
-  console.error(`${library.id}: the plain script, and the IETF draft`);
-  const additions = { plain: await plainResults(library), draft: await draftResult(library) };
+  console.error(`${library.id}: the plain script, the forms of response, and the IETF draft`);
+  const additions = {
+    plain: await plainResults(library),
+    forms: await formResults(library),
+    draft: await draftResult(library),
+  };
   await writeFile(file, JSON.stringify(additions));
   return additions;
 }

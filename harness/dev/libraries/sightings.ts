@@ -10,11 +10,12 @@ import { isConflict, isSuccess } from "../../model/run/responses.ts";
 import { sameBody } from "../../model/target/operation.ts";
 import { isInTable, situationOf } from "./situation-of.ts";
 import { stepsOf } from "./steps.ts";
-import type { Situation, Symptom } from "./vocabulary.ts";
+import type { Form, Situation, Symptom } from "./vocabulary.ts";
 
 /** One occurrence of a symptom, such as a duplicate effect, for one idempotency key. */
 export interface Sighting {
   readonly situation: Situation;
+  readonly form?: Form;
   readonly symptom: Symptom;
   readonly scenario: string;
   readonly key: string;
@@ -27,6 +28,7 @@ export interface Sighting {
  */
 export interface Played {
   readonly situation: Situation;
+  readonly form?: Form;
   readonly scenario: string;
   readonly attempts: number;
   readonly isDecided: boolean;
@@ -41,11 +43,11 @@ const OF_HARM = {
   "fails-for-good": "keeps failing",
 } as const;
 
-export function sightingsIn(judgement: Judgement): readonly Sighting[] {
+export function sightingsIn(judgement: Judgement, nameOf = symptomOf): readonly Sighting[] {
   const found = foundIn(judgement);
   return judgement.history.scenarios.filter(isInTable).flatMap((history) => {
     const harms = found.flatMap(({ scenario, violation }): readonly Sighting[] => {
-      const named = symptomOf(violation);
+      const named = nameOf(violation);
       if (scenario !== history.scenario.id || named === null) return [];
       const attempts = history.attempts.filter(({ attempt }) =>
         violation.key === null ? violation.attempts.includes(attempt.id) : attempt.key === violation.key,
@@ -88,7 +90,7 @@ export function playedIn({ scenarios }: Judgement): readonly Played[] {
   });
 }
 
-function symptomOf({ harm, kind }: Violation): Symptom | null {
+export function symptomOf({ harm, kind }: Violation): Symptom | null {
   if (harm === undefined) return null;
   if (harm === "wrong-answer" && kind === "foreign-response") return "leak";
   return harm === "wrong-answer" && REFUSALS.includes(kind) ? "refused" : OF_HARM[harm];

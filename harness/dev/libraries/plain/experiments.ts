@@ -2,13 +2,14 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { createClient } from "@redis/client";
 import type { Library } from "../library.ts";
-import type { Situation, Symptom } from "../vocabulary.ts";
+import { FORM_IDS, FORMS, type Form, REPLAYED_HEADERS, type Situation, type Symptom } from "../vocabulary.ts";
 import type { Ledger, Moment } from "./ledger.ts";
-import { isFinal, isInProgress, isSuccess, Order, type Reply, TIMEOUT_MS, wordsFor } from "./order.ts";
+import { isFinal, isInProgress, isSuccess, NO_REPLY, Order, type Reply, TIMEOUT_MS, wordsFor } from "./order.ts";
 import type { Service } from "./service.ts";
 
 export interface Experiment {
   readonly situation: Situation;
+  readonly form?: Form;
   readonly title: string;
   readonly needs?: (library: Library) => boolean;
   /** The experiment needs a rare chain of events. The table shows its result only if the Idemproof run saw it too. */
@@ -56,6 +57,15 @@ const fillRedis: Fault = async (service, ledger) => {
 
 export const EXPERIMENTS: readonly Experiment[] = [
   { situation: "retry", title: "A retry after the response", run: retryAfter(null) },
+  ...FORM_IDS.map(
+    (form): Experiment => ({
+      situation: "form",
+      form,
+      title: `A retry after ${FORMS[form]}`,
+      needs: replays,
+      run: inForm(form),
+    }),
+  ),
   { situation: "at-once", title: `${RACE_CLIENTS} clients send one request`, run: race },
   { situation: "payload", title: "The key comes again with another amount", needs: replays, run: otherPayload },
   { situation: "user", title: "Bob sends Alice's request and key", needs: replays, run: otherUser },
@@ -90,6 +100,25 @@ function retryAfter(command: string | null): Experiment["run"] {
     }
     await order.retry();
     return outcomeOf(order, ledger);
+  };
+}
+
+/** Reports only the worst symptom, because a second execution also has another body and other headers. */
+function inForm(form: Form): Experiment["run"] {
+  return async (service, ledger) => {
+    const order = new Order(service, form);
+    const first = await order.note("the request", order.send());
+    await sleep(SETTLE_MS);
+    const retry = await order.retry();
+    const { steps, symptoms } = await outcomeOf(order, ledger);
+    if (symptoms.length > 0) return { steps, symptoms: symptoms.slice(0, 1) };
+    if (retry.status !== first.status || retry.body !== first.body)
+      return { steps: [...steps, `the body had ${first.body}, and then ${retry.body}`], symptoms: ["wrong response"] };
+    const others = REPLAYED_HEADERS.flatMap((name) => {
+      const [was, is] = [first.headers.get(name), retry.headers.get(name)];
+      return was === null || was === is ? [] : `the header ${name} is now ${is ?? "missing"}`;
+    });
+    return { steps: [...steps, ...others], symptoms: others.length > 0 ? ["other headers"] : [] };
   };
 }
 
@@ -189,7 +218,7 @@ async function completedOrder(service: Service): Promise<Order> {
 
 async function outcomeOf(order: Order, ledger: Ledger): Promise<Seen> {
   const rows = await countRows(order, ledger);
-  const last = order.replies.at(-1) ?? { status: 0, body: "" };
+  const last = order.replies.at(-1) ?? NO_REPLY;
   const isAcknowledged = order.replies.some(isSuccess);
   const symptoms: Symptom[] = [];
   if (rows > 1) symptoms.push("twice");

@@ -1,12 +1,15 @@
 /** Sends one order with one key as plain HTTP requests, and logs each step. */
-import { randomUUID } from "node:crypto";
+import { createHash, randomUUID } from "node:crypto";
 import { setTimeout as sleep } from "node:timers/promises";
+import type { Form } from "../vocabulary.ts";
 import type { Service } from "./service.ts";
 
 export interface Reply {
   /** The HTTP status, or 0 if no response arrived. */
   readonly status: number;
+  /** The length and the hash of the body's bytes. */
   readonly body: string;
+  readonly headers: Headers;
 }
 
 export interface Variation {
@@ -17,6 +20,7 @@ export interface Variation {
   readonly fails?: boolean;
 }
 
+export const NO_REPLY: Reply = { status: 0, body: "", headers: new Headers() };
 export const TIMEOUT_MS = 10_000;
 const RETRY_MS = 250;
 /** How long a client retries. This exceeds the lease of 5 s that the targets set for libraries with leases. */
@@ -27,15 +31,17 @@ export class Order {
   readonly replies: Reply[] = [];
   readonly steps: string[] = [];
   readonly #service: Service;
+  readonly #path: string;
 
-  constructor(service: Service) {
+  constructor(service: Service, form?: Form) {
     this.#service = service;
+    this.#path = form ? `/orders/${form}` : "/orders";
   }
 
   async send({ replica = 0, amount = 1999, user = "alice", fails }: Variation = {}): Promise<Reply> {
     const { urls, library } = this.#service;
     const { placement } = library.target.contract.key;
-    const reply = await fetch(`${urls[replica % urls.length]}/orders`, {
+    const reply = await fetch(`${urls[replica % urls.length]}${this.#path}`, {
       method: "POST",
       headers: {
         "content-type": "application/json",
@@ -52,8 +58,8 @@ export class Order {
       }),
       signal: AbortSignal.timeout(TIMEOUT_MS),
     })
-      .then(async (response) => ({ status: response.status, body: await response.text() }))
-      .catch(() => ({ status: 0, body: "" }));
+      .then(replyOf)
+      .catch(() => NO_REPLY);
     this.replies.push(reply);
     return reply;
   }
@@ -81,11 +87,17 @@ export class Order {
   }
 }
 
+async function replyOf(response: Response): Promise<Reply> {
+  const bytes = Buffer.from(await response.arrayBuffer());
+  const hash = createHash("sha256").update(bytes).digest("hex").slice(0, 12);
+  return { status: response.status, body: `${bytes.length} bytes with hash ${hash}`, headers: response.headers };
+}
+
 export function isSuccess({ status }: Reply): boolean {
   return status >= 200 && status < 300;
 }
 
-export function isInProgress({ status }: Reply): boolean {
+export function isInProgress({ status }: Pick<Reply, "status">): boolean {
   return status === 409 || status === 423;
 }
 
