@@ -6,14 +6,14 @@
 import { firstOfEach } from "../../core/grouped.ts";
 import { spanText } from "../../core/span-text.ts";
 import { FAULT_FORMS } from "../../model/run/fault-form.ts";
-import { hasNewKey, hasSecondCredential } from "../../model/run/key-use.ts";
+import { crossedIn, hasNewKey, hasSecondCredential } from "../../model/run/key-use.ts";
 import { routeAt } from "../../model/run/outbound.ts";
 import { isMail, placeInWords } from "../../model/run/plain-places.ts";
 import type { ConfirmedTrial } from "../../model/run/recipe.ts";
 import { FORMS, formIn } from "../../model/run/route-identity.ts";
 import { isNumeric, type StateDifference, siteOfDifference } from "../../model/run/state-changes.ts";
 import { JOB_AFTER_ITS_END, RETRY_AT_LIMIT } from "../../model/run/trial-identity.ts";
-import { isRaceForLimit } from "../../model/run/trial-plan.ts";
+import { isOwnTimeout, isRaceForLimit } from "../../model/run/trial-plan.ts";
 import { isState } from "../../model/run/usual-names.ts";
 import type { ViolationKind } from "../../model/run/violation-kind.ts";
 import { rowWordsOf } from "../../model/run/writes.ts";
@@ -246,6 +246,11 @@ function occasionOf({ trial, partner, keyUse }: Outcome): string {
   if (plan?.crossesReplicas) return "after a repeat on another replica";
   if (plan?.patienceMs !== undefined && !("isGenerated" in plan))
     return "after a crash, for longer than the promised lease";
+  if (crossedIn(kind, end)) {
+    const other = keyUse?.by === "payload" ? `another ${keyUse.field}` : (partner ?? "another request");
+    return `when ${other} comes with the key ${fault ? "after an error" : end.hasExpired ? "after its lease" : "of a running request"}`;
+  }
+  if (isOwnTimeout(plan)) return "when it pauses beyond the service's own timeout";
   if (fault?.form) return `after ${FAULT_FORMS[fault.form].occasion}${momentOf(trial)}`;
   if (fault) {
     const isOfRedis = fault.id === "write-refused" && fault.place?.startsWith("redis");

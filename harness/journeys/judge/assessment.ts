@@ -2,12 +2,14 @@
 
 import { byRanks } from "../../core/by-ranks.ts";
 import { DAMAGES } from "../../model/run/damage.ts";
+import { crossedIn } from "../../model/run/key-use.ts";
 import type { TrialReview } from "../../model/run/route-facts.ts";
 import type { RouteGroup, RouteTrial } from "../../model/run/route-group.ts";
 import type { StateDifference } from "../../model/run/state-changes.ts";
 import { breachIn } from "./bounds.ts";
 import { brokenRulesIn } from "./broken-rules.ts";
 import { misledClientIn } from "./client/views.ts";
+import { crossedComparisons } from "./crossed-requests.ts";
 import { afterFinalFailure } from "./final-failures.ts";
 import { answeredOnce, areCallsOfRepeats, SECOND_CALL } from "./open-answer.ts";
 import { openTransactionIn } from "./open-transaction.ts";
@@ -94,7 +96,7 @@ function againstBaselines(group: RouteGroup, trial: RouteTrial): Assessment | un
     return { ...weighed(failed), response: rated(misled, failed, true) };
   }
   const { beforeRepeat } = trial.end;
-  const [last] = candidatesFor(group, trial).map(weighed).sort(byDistance);
+  const last = decisive(group, trial);
   // A mock had to guess a response, which may have caused the differences.
   // Ignore them: the scorecard asks the user for the real response.
   if (last !== undefined && trial.end.unknownCall) return { ...last, differences: [], response: null };
@@ -102,8 +104,15 @@ function againstBaselines(group: RouteGroup, trial: RouteTrial): Assessment | un
   // Also judge the state before our final retry.
   // A real client stops after a success, so a repair by that retry must not count.
   const earlier = { ...trial, end: { ...trial.end, changes: beforeRepeat } };
-  const [first = last] = candidatesFor(group, earlier).map(weighed).sort(byDistance);
+  const first = decisive(group, earlier) ?? last;
   return byDistance(first, last) > 0 ? first : last;
+}
+
+/** A trial must match one of its baselines. If two requests share its key, it must match that of each success. */
+function decisive(group: RouteGroup, trial: RouteTrial): Assessment | undefined {
+  return crossedIn(trial.kind, trial.end)
+    ? crossedComparisons(group, trial).map(weighed).sort(byDistance).at(-1)
+    : candidatesFor(group, trial).map(weighed).sort(byDistance).at(0);
 }
 
 export function weighed(comparison: Comparison): Assessment {

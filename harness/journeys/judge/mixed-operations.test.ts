@@ -82,3 +82,15 @@ test("a late replay that counts a visit is a question too, although its time sta
   const late = played("A201", [set("n", "1", "2", "users")], { kind: "repeat" }, { expects: [[]] });
   expect(levelOf(route, late)).toBe("question");
 });
+
+test.each([
+  ["1", "2", "right"],
+  ["2", "2", "failure"],
+  ["1", "1", "failure"],
+])("two users with one key retry in the order of their requests, and get the ids %s and %s: %s", (ofA, ofB, level) => {
+  const sent = ["A", "B as the user of C", "A", "B as the user of C"];
+  const ids = ["1", "2", ofA, ofB];
+  const responses = sent.map((member, at) => ({ member, status: 201, reading: "success", ids: { "/id": ids[at] } }));
+  const route = group({ A201: [order()], "A201 B201": [order(), order()] }, KEYED);
+  expect(levelOf(route, { ...variation("", { responses }), sent })).toBe(level);
+});

@@ -1,6 +1,7 @@
 /** Detects two different operations that the service or its provider mistakes for one. */
 
-import { hasNewKey, keyUseIn, NEW_KEY } from "../../model/run/key-use.ts";
+import { firstOfEach } from "../../core/grouped.ts";
+import { crossedIn, hasNewKey, keyUseIn, NEW_KEY } from "../../model/run/key-use.ts";
 import type { ReadResponse } from "../../model/run/route-facts.ts";
 import type { RouteGroup, RouteTrial } from "../../model/run/route-group.ts";
 import { formIn } from "../../model/run/route-identity.ts";
@@ -33,6 +34,7 @@ export function mixedOperationsIn(comparison: Comparison): Anomaly | null {
  * may be a refusal. It is false once `differentRequest` in the target file says what that response means.
  */
 export function hasUnclearRefusal(group: RouteGroup, trial: RouteTrial): boolean {
+  if (crossedIn(trial.kind, trial.end)) return false;
   if (group.facts.differentRequest !== "open" || !mayRefuseInside(group, trial)) return false;
   return candidatesFor(group, trial).some(replayOfOtherRequest);
 }
@@ -151,11 +153,24 @@ function bookedWithoutCall({ group, trial }: Comparison): Anomaly | null {
 
 /** Detects a retry whose response contains an id from the result of another user or another idempotency key. */
 function resultOfOtherOperation({ group, trial }: Comparison): Anomaly | null {
-  const [first, second, retry] = trial.end.responses;
+  const { responses, repeat = [] } = trial.end;
   const isOfUsers = keyUseIn(group, trial)?.by === "user";
-  if (!(isOfUsers || hasNewKey(trial)) || !first?.ids || !second?.ids) return null;
-  const isSwapped = (again: ReadResponse | undefined, own: ReadResponse, other: ReadResponse): boolean => {
-    const ids = Object.entries(again?.ids ?? {});
+  if (!(isOfUsers || hasNewKey(trial)) || !hasSwappedResult([responses, repeat].flat(), isOfUsers)) return null;
+  return {
+    kind: "several-results",
+    told: "success-and-refusal",
+    work: "equal",
+    actual: `a retry gets the result of ${isOfUsers ? "another user with the same key" : "a request with another key"}`,
+    expected: isOfUsers ? "the user's own result" : "its own result",
+  };
+}
+
+/** Whether a later response to one request has an id of the first result of another request. */
+export function hasSwappedResult(responses: readonly ReadResponse[], isOfUsers = false): boolean {
+  const results = responses.filter(({ ids }) => ids !== undefined);
+  const firsts = firstOfEach(results, ({ member }) => member);
+  const isSwapped = (again: ReadResponse, own: ReadResponse, other: ReadResponse): boolean => {
+    const ids = Object.entries(again.ids ?? {});
     const hasOtherId = ids.some(([field, id]) => id === other.ids?.[field] && id !== own.ids?.[field]);
     // A replay may list the user's current objects, so the other operation's id is fine if the retry's own id appears too.
     const ownIds = Object.entries(own.ids ?? {}).flatMap(([field, id]) => (id === other.ids?.[field] ? [] : id));
@@ -164,12 +179,7 @@ function resultOfOtherOperation({ group, trial }: Comparison): Anomaly | null {
     );
     return hasOtherId && (isOfUsers || !hasOwnId);
   };
-  if (!isSwapped(retry, second, first) && !isSwapped(trial.end.repeat, first, second)) return null;
-  return {
-    kind: "several-results",
-    told: "success-and-refusal",
-    work: "equal",
-    actual: `a retry gets the result of ${isOfUsers ? "another user with the same key" : "a request with another key"}`,
-    expected: isOfUsers ? "the user's own result" : "its own result",
-  };
+  return firsts.some((own) =>
+    results.some((again) => again.member === own.member && firsts.some((other) => isSwapped(again, own, other))),
+  );
 }

@@ -6,7 +6,14 @@
 import { BATCH_TRIALS } from "../../model/run/batch.ts";
 import { BOUND_NAMES } from "../../model/run/effect-bound.ts";
 import { FAULT_FORMS } from "../../model/run/fault-form.ts";
-import { factsInName, hasNewKey, hasSecondCredential, type KeyUse, keyUseIn } from "../../model/run/key-use.ts";
+import {
+  crossedIn,
+  factsInName,
+  hasNewKey,
+  hasSecondCredential,
+  type KeyUse,
+  keyUseIn,
+} from "../../model/run/key-use.ts";
 import type { RouteFacts } from "../../model/run/route-facts.ts";
 import { FORMS, formIn } from "../../model/run/route-identity.ts";
 import {
@@ -17,7 +24,13 @@ import {
   raceWith,
   type TrialIdentity,
 } from "../../model/run/trial-identity.ts";
-import { type HandlerFault, type HandlerPoint, isRaceForLimit, type TrialPlan } from "../../model/run/trial-plan.ts";
+import {
+  type HandlerFault,
+  type HandlerPoint,
+  isRaceForLimit,
+  type ObjectStep,
+  type TrialPlan,
+} from "../../model/run/trial-plan.ts";
 import { membersIn } from "../../model/run/trial-steps.ts";
 
 const POINTS = {
@@ -36,6 +49,7 @@ export function identityOf(plan: TrialPlan, facts: Pick<RouteFacts, "route" | "r
   const routeOf = (member: string): string => (facts.requests[member] ?? factsInName(member)).route;
   const partner = sent.map(routeOf).find((route) => route !== facts.route);
   if (plan.isOfRules) return { family: "late-repeat", name: "a clean sequence" };
+  if (step && crossedIn(kind, plan)) return ofCrossing(keyUseIn({ facts }, { kind, sent }), step);
   if (plan.cleanup) {
     const hasDuplicate = sent.filter((one) => one !== plan.cleanup).length > 1;
     const when = kind === "repeat" ? "after the request" : hasDuplicate ? "during the request" : "before the response";
@@ -60,6 +74,8 @@ export function identityOf(plan: TrialPlan, facts: Pick<RouteFacts, "route" | "r
     return { family: "fault", name: `${faultName(step.fault)}, and then ${faultName(next.fault)}` };
   if (step?.do === "deliver" && next?.do === "fail")
     return { family: "fault", name: `a retry with ${faultName(next.fault)}`, ...nthOf(next.fault.at) };
+  if (step?.do === "overtake" && step.timesOutWithinMs !== undefined)
+    return { family: "lease", name: `the service's timeout before ${pointName(step.at)}`, ...nthOf(step.at) };
   if (step?.do === "overtake" && sent.length > 2)
     return { family: "duplicate-race", name: "a race with two duplicates" };
   if (plan.patienceMs !== undefined) return { family: "lease", name: "a retry after the promised lease" };
@@ -111,6 +127,14 @@ function ofKeyUse(use: KeyUse | undefined, member: string, route: string): Trial
     case undefined:
       return { family: "other-request", name: `a request${member.split(route).at(-1)?.replace(/ #\d+/g, "")}` };
   }
+}
+
+function ofCrossing(use: KeyUse | undefined, step: ObjectStep): TrialIdentity {
+  const { family, name } =
+    use?.by === "route" ? { family: "other-route" as const, name: `its key at ${use.route}` } : ofKeyUse(use, "", "");
+  if (step.do === "fail") return { family, name: `${name} after ${faultName(step.fault)}`, ...nthOf(step.fault.at) };
+  if (step.do !== "overtake" || step.pauseMs === undefined) return { family, name: `${name} while it runs` };
+  return { family: "lease", name: `${name} after an expired lease before ${pointName(step.at)}`, ...nthOf(step.at) };
 }
 
 function faultName({ id, form, at, isAfter, thenKills }: HandlerFault): string {

@@ -178,6 +178,10 @@ function meet(one: ObservedStep, { tables, unnamed = [] }: ObservedStep): boolea
   return [...tables, ...unnamed].some((table) => mayUse(one, table));
 }
 
+export function errorAt(at: HandlerPoint): HandlerFault {
+  return { id: at.kind === "call" || at.kind === "lookup" ? "call-failed" : "write-refused", at };
+}
+
 export function faultTrial(member: string, fault: HandlerFault): TrialPlan {
   return trialOf("fault", [{ do: "fail", member, fault }]);
 }

@@ -1,7 +1,7 @@
 /** Classifies how a trial reuses an idempotency key: with another payload, user, object, or route. */
 import { plainPlaces } from "./plain-places.ts";
 import type { RelatedTrial } from "./related.ts";
-import type { MemberFacts, RouteFacts } from "./route-facts.ts";
+import type { MemberFacts, RouteFacts, TrialEnd } from "./route-facts.ts";
 import { formIn } from "./route-identity.ts";
 
 /** The suffix for the name of a copied request that differs only in its idempotency key. */
@@ -22,13 +22,26 @@ export function keyUseIn(
   const member = sent.findLast((one) => / (with another|as the user of|with the key of) /.test(one));
   if (kind !== "variation" || member === undefined || member.endsWith(NEW_KEY)) return undefined;
   if (formIn({ sent }) !== undefined) return undefined;
-  const { otherField: field } = facts.requests[member] ?? factsInName(member);
+  const { otherField: field, route: own } = facts.requests[member] ?? factsInName(member);
   if (field !== undefined) return { by: "payload", field };
   const [, owner] = member.split(" with the key of ");
   if (owner === undefined) return { by: "user" };
   const { route } = factsInName(owner);
   if (route !== facts.route) return { by: "route", route };
+  if (own !== facts.route) return { by: "route", route: own };
   return { by: route.includes("/:id") ? "object" : "user" };
+}
+
+/**
+ * The two requests of a trial that sends a different request with the key of an unfinished one. Only such a trial has a
+ * baseline for each of them alone, because either may get the key. Undefined for any other trial.
+ */
+export function crossedIn(
+  kind: RelatedTrial["kind"],
+  { expects = [] }: Pick<TrialEnd, "expects">,
+): readonly string[] | undefined {
+  const [first, second, both] = expects;
+  return kind === "variation" && first?.length === 1 && second?.length === 1 ? both : undefined;
 }
 
 /** Parses a request name such as `admin: POST /orders #2 with a new key`, for a request that `requests` does not list. */

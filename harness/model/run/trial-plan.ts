@@ -103,6 +103,11 @@ export type ObjectStep =
       readonly at: HandlerPoint;
       readonly isAfter?: true;
       readonly pauseMs?: number;
+      /**
+       * Keep the first request paused until the service times out and responds to it. If the service does not show its
+       * timers, wait this long for that.
+       */
+      readonly timesOutWithinMs?: number;
       /** Resume the first request as soon as the second has passed the same statement, so that both run concurrently. */
       readonly untilPassed?: true;
       /** If the second request has succeeded in the meantime, fail the paused statement or call of the first. */
@@ -227,4 +232,9 @@ export interface AfterRepeats {
 /** Whether two requests race for the last unit of a limit, such as the last seat. */
 export function isRaceForLimit({ start }: TrialPlan): boolean {
   return start !== undefined && "repeats" in start && !start.hasRoom;
+}
+
+/** Whether the trial pauses a request until the service times out. */
+export function isOwnTimeout(plan: TrialPlan | undefined): boolean {
+  return plan?.steps.some((step) => step.do === "overtake" && step.timesOutWithinMs !== undefined) ?? false;
 }

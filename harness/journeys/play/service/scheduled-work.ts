@@ -16,6 +16,8 @@ export const REACTION_MS = 250;
 export const RETRY_MS_MAX = 3_600_000;
 /** Timers that set further timers get this many turns. After `idle` turns without an effect, they count as a loop. */
 const TURNS_MAX = { idle: 3, all: 12 };
+/** The timeout of a request lies between these. A shorter timer is a poll, and a longer one an expiry. */
+const DEADLINE_MS = { least: 500, most: 120_000 };
 const LOOK_EVERY_MS = 50;
 
 interface Scheduling {
@@ -65,6 +67,24 @@ export class ScheduledWork {
     const groups = this.#target.service.running.groups?.();
     const schedule = groups && this.#timers?.areShownBy(groups) ? await this.#timers.list() : undefined;
     return schedule?.isWhole ? schedule.pending : undefined;
+  }
+
+  /**
+   * Runs the timers that may be the deadline of a paused request, the earliest first, until `hasResponded`. Returns false
+   * if a process does not show its timers.
+   */
+  async runDeadlines(hasResponded: () => boolean): Promise<boolean> {
+    const { gate } = this.#target;
+    const [pending, listedAt] = [await this.pending(), performance.now()];
+    const mayBeDeadline = ({ isNew, ms, canFire }: PendingTimer): boolean =>
+      isNew && ms >= DEADLINE_MS.least && ms <= (canFire ? DEADLINE_MS.most : REAL_MS.patient);
+    for (const timer of pending?.filter(mayBeDeadline).toSorted((one, other) => one.leftMs - other.leftMs) ?? []) {
+      if (hasResponded()) break;
+      await this.#run(timer, listedAt + timer.leftMs, 0);
+      gate.touch();
+      await until(() => hasResponded() || gate.silentMs > REACTION_MS, REAL_MS.usual);
+    }
+    return pending !== undefined;
   }
 
   async #finish(first: readonly PendingTimer[], realMs: number): Promise<Finished> {

@@ -9,7 +9,21 @@ import { Rival } from "./rival.ts";
 import { HOLD_MS } from "./rival-waits.ts";
 import { replicaOfRival, type StepOf } from "./step-choices.ts";
 
-export async function overtake(
+/** How long the service gets to free its key after the response to a timeout, and to go on after the pause. */
+const AFTER_TIMEOUT_MS = 50;
+
+export async function overtake(play: Play, step: StepOf<"overtake">): Promise<boolean> {
+  if (step.timesOutWithinMs === undefined) return pauseFor(play, step);
+  const { target, learnt, requests } = play.setting;
+  // The handler keeps running after its response, and its statements must not count as background work.
+  return target.gate.asking(async () => {
+    const isReached = await pauseFor(play, step);
+    if (isReached) await target.waits.settle(learnt.quietMs + AFTER_TIMEOUT_MS + requests.main.tookMs);
+    return isReached;
+  });
+}
+
+async function pauseFor(
   play: Play,
   {
     members: [held = "", other, third],
@@ -19,11 +33,13 @@ export async function overtake(
     untilPassed,
     thenFails,
     otherWaitsAt,
+    timesOutWithinMs,
   }: StepOf<"overtake">,
 ): Promise<boolean> {
   const [rival, nextRival] = [new Rival(play, other), new Rival(play, third, false)];
   const first = deferred();
   const onHit: Breakpoint["onHit"] = async (process) => {
+    if (timesOutWithinMs !== undefined && !(await timesOut(play, timesOutWithinMs))) return "go";
     if (pauseMs !== undefined) {
       await play.ageTo(pauseMs, false);
       play.end.hasExpired = true;
@@ -40,11 +56,26 @@ export async function overtake(
   };
   const breakpoint = new ArmedBreakpoint(play, { at, isAfter: isAfter ?? false, onHit });
   try {
-    await play.send([held], 0);
-    return (await breakpoint.untilHit()) && (otherWaitsAt === undefined || rival.hasWaited);
+    await play.send([held], 0, { delayMs: timesOutWithinMs ?? 0 });
+    if (!(await breakpoint.untilHit())) return false;
+    return timesOutWithinMs === undefined ? otherWaitsAt === undefined || rival.hasWaited : rival.ended !== undefined;
   } finally {
     first.resolve();
     breakpoint.disarm();
     await Promise.all([rival.ended, nextRival.ended]);
   }
+}
+
+/** Resolves to whether the service gives up on its paused request, and responds to it. */
+async function timesOut(play: Play, withinMs: number): Promise<boolean> {
+  const { scheduled, gate } = play.target;
+  const hasResponded = (): boolean => play.outcomes.length > 0;
+  if (!(await scheduled.runDeadlines(hasResponded))) await until(hasResponded, withinMs);
+  if (!hasResponded()) return false;
+  gate.touch();
+  await until(() => gate.silentMs > AFTER_TIMEOUT_MS, HOLD_MS.least);
+  // The request has lost its hold on the key, and its error is no fault of the service.
+  play.end.hasExpired = true;
+  play.end.hasLateFault = true;
+  return true;
 }

@@ -1,8 +1,10 @@
 /** Rebuilds the requests of a saved trial that reuses an idempotency key. */
 
+import { crossedIn } from "../../../model/run/key-use.ts";
 import { formIn } from "../../../model/run/route-identity.ts";
 import type { TrialPlan } from "../../../model/run/trial-plan.ts";
 import { membersIn } from "../../../model/run/trial-steps.ts";
+import { crossingPayload, crossingRoute } from "../columns/payload/crossed-trials.ts";
 import { differentOperationPlans } from "../columns/payload/different-operations.ts";
 import { objectPlans } from "../columns/payload/object-plans.ts";
 import { payloadPlans, usedKeyPlans } from "../columns/payload/payload-plans.ts";
@@ -18,7 +20,9 @@ import { hasOwnKey, type JourneyRoute } from "../journey-route.ts";
 export async function prepareKeyTrials(route: JourneyRoute, saved: TrialPlan): Promise<void> {
   const members = saved.steps.flatMap(membersIn);
   if (formIn({ sent: members })) for (const plan of [otherFormPlans, differentOperationPlans]) await plan(route);
-  const planners = [usedKeyPlans, otherUserPlans, payloadPlans, objectPlans, secondCredentialPlans];
+  const planners = crossedIn(saved.kind, saved)
+    ? [crossingPayload, crossingRoute, payloadPlans]
+    : [usedKeyPlans, otherUserPlans, payloadPlans, objectPlans, secondCredentialPlans];
   for (const plan of hasOwnKey(route) ? planners : []) {
     const hasStart = saved.start !== undefined || route.checkpoints.has(saved.story);
     if (hasStart && members.every((member) => route.requests.has(member))) return;

@@ -1,11 +1,12 @@
 /** Plans which errors to inject, from the statements and calls that a request makes in its baseline run. */
 
 import { implied } from "../../../../model/run/candidates.ts";
-import type { HandlerFault, HandlerPoint, TrialPlan } from "../../../../model/run/trial-plan.ts";
+import type { HandlerFault, TrialPlan } from "../../../../model/run/trial-plan.ts";
 import { trialOf } from "../../../../model/run/trial-steps.ts";
 import { type PlannedTrial, settled } from "../../../plans/planned-trial.ts";
 import {
   afterFirstEffect,
+  errorAt,
   faultTrial,
   followsOpenWrite,
   type Handler,
@@ -97,8 +98,4 @@ export function deadlockTrials({ member, points }: Handler, isQuick: boolean): r
 
 export function lostResponseTrial(member: string): TrialPlan {
   return faultTrial(member, { id: "response-lost", at: { kind: "response", place: member } });
-}
-
-function errorAt(at: HandlerPoint): HandlerFault {
-  return { id: at.kind === "call" || at.kind === "lookup" ? "call-failed" : "write-refused", at };
 }

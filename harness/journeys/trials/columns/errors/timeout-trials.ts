@@ -12,7 +12,7 @@ import { callsOf } from "./failure-trials.ts";
  * How long the mock of a provider delays its response, so that the service's call to it times out. Services often use a
  * timeout of 5 s or 30 s, so each delay is slightly longer than one of these.
  */
-const HOLDS_MS = { quick: 6_000, whole: 35_000 };
+export const HOLDS_MS = { quick: 6_000, whole: 35_000 };
 
 const REPEATED_CALL = implied(
   "repeated-call",

@@ -3,6 +3,7 @@
 import { isWorthMeasuring, measureIdentity } from "../../experiments/identity/route-identity.ts";
 import type { CellList } from "../listed-phase.ts";
 import { ifKey } from "../phase-sizes.ts";
+import { tryCrossedRequests } from "./crossed-trials.ts";
 import { mayMergeOperations, tryDifferentOperations } from "./different-operations.ts";
 import { tryOtherPayloads, tryUsedKeys } from "./other-payloads.ts";
 
@@ -25,6 +26,15 @@ export const PAYLOAD: CellList["phases"] = [
     scenarios: ["same-key-other-route", "same-key-other-resource"],
     needsFirstEnvironment: true,
     isBasic: true,
+  },
+  {
+    title: "other requests with an unfinished key",
+    play: tryCrossedRequests,
+    size: ifKey(2),
+    effort: 2,
+    after: ["held duplicates"],
+    scenarios: ["other-payload-in-flight"],
+    needsFirstEnvironment: true,
   },
   {
     title: "fields that make a request new",

@@ -88,6 +88,7 @@ export function copyOf(original: JourneyRequest, words: string, unsigned: HttpRe
     onceBy,
     key,
     idFields,
+    ...(original.amountFields && { amountFields: original.amountFields }),
     ...(sign && { sign }),
     ...(callerHeaders && { callerHeaders }),
   };
