@@ -10,6 +10,7 @@ import { differencesBetween } from "../../model/run/state-changes.ts";
 import type { Anomaly } from "./anomaly.ts";
 import { mayRefuseInside } from "./client/reused-key.ts";
 import { varyingIn } from "./differences.ts";
+import { mistakenKeyIn } from "./mistaken-key.ts";
 import { cleanOf, isOfEachTry, playsFor, writesOfRequest } from "./right-ends.ts";
 import { mayBePayment, moneyIn } from "./roles/calls.ts";
 import { likenessOf } from "./roles/likeness.ts";
@@ -18,7 +19,7 @@ import { roleOf } from "./roles/roles.ts";
 import { type Comparison, candidatesFor } from "./violation.ts";
 
 export function mixedOperationsIn(comparison: Comparison): Anomaly | null {
-  if (formIn(comparison.trial)) return lostOperation(comparison);
+  if (formIn(comparison.trial)) return mistakenKeyIn(comparison, replayOfOtherRequest(comparison));
   return (
     mismatchedCall(comparison) ??
     (mayRefuseInside(comparison.group, comparison.trial) ? null : replayOfOtherRequest(comparison)) ??
@@ -37,13 +38,6 @@ export function hasUnclearRefusal(group: RouteGroup, trial: RouteTrial): boolean
   if (crossedIn(trial.kind, trial.end)) return false;
   if (group.facts.differentRequest !== "open" || !mayRefuseInside(group, trial)) return false;
   return candidatesFor(group, trial).some(replayOfOtherRequest);
-}
-
-/** Detects a different request without a key that does not run. Its planner has ruled out a business reason for that. */
-function lostOperation(comparison: Comparison): Anomaly | null {
-  const finding = replayOfOtherRequest(comparison);
-  const actual = "a different request without a key gets a success, and is not executed";
-  return finding && { ...finding, actual, expected: "a second execution" };
 }
 
 /**

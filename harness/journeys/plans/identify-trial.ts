@@ -76,6 +76,7 @@ export function identityOf(plan: TrialPlan, facts: Pick<RouteFacts, "route" | "r
     return { family: "fault", name: `a retry with ${faultName(next.fault)}`, ...nthOf(next.fault.at) };
   if (step?.do === "overtake" && step.timesOutWithinMs !== undefined)
     return { family: "lease", name: `the service's timeout before ${pointName(step.at)}`, ...nthOf(step.at) };
+  if (step?.do === "overtake" && step.otherFails) return { family: "lease", name: "a retry after a failed takeover" };
   if (step?.do === "overtake" && sent.length > 2)
     return { family: "duplicate-race", name: "a race with two duplicates" };
   if (plan.patienceMs !== undefined) return { family: "lease", name: "a retry after the promised lease" };

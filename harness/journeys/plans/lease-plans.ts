@@ -3,7 +3,7 @@
  * A duplicate or another worker takes over, and then the holder resumes.
  */
 import { implied } from "../../model/run/candidates.ts";
-import type { TrialPlan } from "../../model/run/trial-plan.ts";
+import type { HandlerPoint, TrialPlan } from "../../model/run/trial-plan.ts";
 import { trialOf } from "../../model/run/trial-steps.ts";
 import { type PlannedTrial, settled } from "./planned-trial.ts";
 import type { Handler, ObservedStep } from "./route-plans.ts";
@@ -96,6 +96,15 @@ export function lateTakeoverTrial(
   return trialOf("interleaving", [
     { do: "overtake", members: [member, member], at, pauseMs, otherWaitsAt: takeover.at },
   ]);
+}
+
+/**
+ * Plans a trial in which the duplicate that takes over fails, and a third request does the work. The failure may have
+ * deleted the key's record, and with it the token that would stop the old holder.
+ */
+export function failedTakeoverTrial(member: string, at: HandlerPoint, pauseMs: number): TrialPlan {
+  const members = [member, member, member];
+  return trialOf("interleaving", [{ do: "overtake", members, at, pauseMs, otherFails: true }]);
 }
 
 /**

@@ -112,6 +112,8 @@ export type ObjectStep =
       readonly untilPassed?: true;
       /** If the second request has succeeded in the meantime, fail the paused statement or call of the first. */
       readonly thenFails?: true;
+      /** The second request fails at the step at which the first is paused. */
+      readonly otherFails?: true;
       /** Pause the second request before this step until the first request has its response. */
       readonly otherWaitsAt?: HandlerPoint;
       /** The time to simulate before the first request is sent. */

@@ -81,6 +81,8 @@ function wordsOf(step: ObjectStep): string {
   const names = [...new Set(membersIn(step))];
   if (step.do === "overtake") {
     const other = step.members.length === 1 ? "the next run of its job" : (names[1] ?? "its duplicate");
+    if (step.otherFails)
+      return `${names[0]} paused beyond its lease before the ${pointInWords(step.at)}, with a duplicate that fails there, and then another`;
     if (step.members.length > 2) return `${names[0]} with two duplicates in turn before the ${pointInWords(step.at)}`;
     if (step.otherWaitsAt)
       return `${names[0]} ending after its lease, just before ${other} takes over with the ${pointInWords(step.otherWaitsAt)}`;

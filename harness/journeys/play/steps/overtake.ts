@@ -34,6 +34,7 @@ async function pauseFor(
     thenFails,
     otherWaitsAt,
     timesOutWithinMs,
+    otherFails,
   }: StepOf<"overtake">,
 ): Promise<boolean> {
   const [rival, nextRival] = [new Rival(play, other), new Rival(play, third, false)];
@@ -48,7 +49,8 @@ async function pauseFor(
     // may hit the breakpoint before the response has arrived.
     if (other && play.setting.requests.named(other).follows) await until(() => play.outcomes.length > 0, HOLD_MS.most);
     const replica = replicaOfRival(process, isAfter);
-    await (otherWaitsAt ? rival.runUpTo(otherWaitsAt, first.promise) : rival.run(replica, untilPassed && at));
+    if (otherFails) await rival.failAt(at, replica);
+    else await (otherWaitsAt ? rival.runUpTo(otherWaitsAt, first.promise) : rival.run(replica, untilPassed && at));
     if (third !== undefined) await nextRival.run(replica);
     if (!thenFails || play.open.length > 0) return "go";
     play.end.hasLateFault = true;
@@ -58,7 +60,8 @@ async function pauseFor(
   try {
     await play.send([held], 0, { delayMs: timesOutWithinMs ?? 0 });
     if (!(await breakpoint.untilHit())) return false;
-    return timesOutWithinMs === undefined ? otherWaitsAt === undefined || rival.hasWaited : rival.ended !== undefined;
+    if (timesOutWithinMs !== undefined) return rival.ended !== undefined;
+    return (!otherWaitsAt || rival.hasWaited) && (!otherFails || rival.hasFailed);
   } finally {
     first.resolve();
     breakpoint.disarm();

@@ -23,6 +23,7 @@ const OTHER_JOB_MS = 80;
 export class Rival {
   ended: Promise<unknown> | undefined;
   hasWaited = false;
+  hasFailed = false;
   readonly #play: Play;
   readonly #member: string | undefined;
   readonly #isFirst: boolean;
@@ -46,6 +47,17 @@ export class Rival {
     };
     const { disarm } = new ArmedBreakpoint(this.#play, { at, isAfter: false, onHit });
     await this.run(OTHER_REPLICA).finally(disarm);
+  }
+
+  /** Sends the competing request, and fails its statement or call `at`. */
+  async failAt(at: HandlerPoint, replica: number): Promise<void> {
+    const onHit = async (): Promise<"fail"> => {
+      this.hasFailed = true;
+      this.#play.end.hasLateFault = true;
+      return "fail";
+    };
+    const { disarm } = new ArmedBreakpoint(this.#play, { at, isAfter: false, onHit });
+    await this.run(replica).finally(disarm);
   }
 
   /**

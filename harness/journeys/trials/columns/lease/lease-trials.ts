@@ -1,7 +1,13 @@
 /** Trials that pause a request or its background job until its lease or lock has expired. */
 
 import { baseNameOf } from "../../../../model/run/writes.ts";
-import { lateTakeoverTrial, leasePoints, leaseTrial, takeoverWrites } from "../../../plans/lease-plans.ts";
+import {
+  failedTakeoverTrial,
+  lateTakeoverTrial,
+  leasePoints,
+  leaseTrial,
+  takeoverWrites,
+} from "../../../plans/lease-plans.ts";
 import type { ObservedStep } from "../../../plans/route-plans.ts";
 import { sequenceTrial } from "../../../plans/route-plans.ts";
 import { POLL_MS_MAX } from "../../../play/background/polls.ts";
@@ -9,6 +15,7 @@ import { AGES_MS } from "../../../play/ending/ending.ts";
 import { tablesIn } from "../../../play/state/checkpoint.ts";
 import { takeSteps } from "../../../play/steps/play-steps.ts";
 import type { JourneyRoute, Phase } from "../../journey-route.ts";
+import { leasedEffect } from "../../keys/key-experiments.ts";
 import { hasUnseenWrites } from "../common-gaps.ts";
 import { handlerOf, tryAll } from "../try-plans.ts";
 import { leaseCandidates, pausesOf } from "./lease-candidates.ts";
@@ -38,21 +45,24 @@ export const tryExpiredLeases: Phase = async (route, { triesJob }) => {
     if (typeof why === "string") run.candidates.leaveOpen({ situation: "lease", id }, why);
     else run.candidates.settle({ situation: "lease", id }, why);
   await tryAll(run, plans);
-  if (safeMs !== undefined && first && isOnce && !run.hasFailed("lease")) await tryLateTakeover(route, first, safeMs);
+  if (safeMs !== undefined && first && isOnce && !run.hasFailed("lease")) await tryTakeovers(route, first, safeMs);
 };
 
 /**
  * Pauses a duplicate just before it takes over an expired lease, and lets the original request finish.
- * The takeover must then notice that the work is done.
+ * The takeover must then notice that the work is done. Then lets a takeover fail before the original request goes on.
  */
-async function tryLateTakeover(route: JourneyRoute, point: ObservedStep, pauseMs: number): Promise<void> {
+async function tryTakeovers(route: JourneyRoute, point: ObservedStep, pauseMs: number): Promise<void> {
   const { run, name, plays, target } = route;
   const baseline = await handlerOf(run, name);
-  await plays.send({ ...leaseTrial(name, point, pauseMs), kind: "clean" }, (play) => takeSteps(play, 0));
+  const play = await plays.send({ ...leaseTrial(name, point, pauseMs), kind: "clean" }, (one) => takeSteps(one, 0));
   const writes = takeoverWrites(target.gate.observed, baseline);
   // Mark each trial as a guess, because the duplicate may never make this write.
   // The write that we observed may have come from the original request or from a background job.
   for (const takeover of writes) await run.try(lateTakeoverTrial(name, point, pauseMs, takeover), { isGuess: true });
+  const hasTakenOver = play.hasRivalEnded && play.end.responses[0]?.reading === "success";
+  const effect = hasTakenOver && !run.hasFailed("lease") ? await leasedEffect(route) : undefined;
+  if (effect) await run.try(failedTakeoverTrial(name, effect, pauseMs), { isGuess: true });
 }
 
 /**
