@@ -3,7 +3,7 @@
  *
  * With `BROKEN`, each route has a defect that shows only while a key is unfinished:
  * - `POST /orders` stores its response under the claim of another request.
- * - `POST /tips` frees its key when it times out, and nothing else guards its insert.
+ * - `POST /tips` has a timeout in place of the lease, and then frees its key while the handler goes on.
  * - `POST /gifts` has no claim. The loser of a race replays the winner, and does not compare their payloads.
  */
 import { randomUUID } from "node:crypto";
@@ -28,13 +28,14 @@ async function replay({ key, sent }: Call, compares = true): Promise<unknown> {
 }
 
 /** Resolves to the token of the claim, or to undefined if the key is taken. */
-async function claim({ key, sent }: Call): Promise<unknown> {
+async function claim({ key, sent }: Call, lease = "30 s"): Promise<unknown> {
   const row = await query(
-    `insert into idempotency_keys values ($1, $2, null, $3, now() + interval '30 s') on conflict (key) do update
+    `insert into idempotency_keys values ($1, $2, null, $3, now() + $4::interval) on conflict (key) do update
       set sent = $2, token = $3, expires_at = excluded.expires_at where idempotency_keys.expires_at < now() returning token`,
     key,
     sent,
     randomUUID(),
+    lease,
   );
   return row?.[0];
 }
@@ -61,7 +62,7 @@ async function order(call: Call): Promise<unknown> {
 }
 
 async function tip(call: Call): Promise<unknown> {
-  const token = await claim(call);
+  const token = await claim(call, isBroken ? "24 h" : undefined);
   if (!token) return replay(call);
   const timer = setTimeout(async () => {
     if (isBroken) await query("delete from idempotency_keys where key = $1", call.key);

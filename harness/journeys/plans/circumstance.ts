@@ -6,6 +6,7 @@
  * step leaves all of it. If the retry then posts again, the service has another defect.
  */
 import { isGenerated } from "../../model/run/generated-plan.ts";
+import { crossedIn } from "../../model/run/key-use.ts";
 import { AFTER_ALL_WORK, type TrialFamily, type TrialIdentity } from "../../model/run/trial-identity.ts";
 import type { HandlerFault, TrialPlan } from "../../model/run/trial-plan.ts";
 import type { ObservedStep } from "./route-plans.ts";
@@ -21,7 +22,8 @@ export function circumstanceOf(
   { family, name }: TrialIdentity,
   points: readonly ObservedStep[],
 ): string | undefined {
-  if (!MIXED.includes(family) || isGenerated(plan)) return undefined;
+  const isMixed = MIXED.includes(family) || crossedIn(plan.kind, plan) !== undefined;
+  if (!isMixed || isGenerated(plan)) return undefined;
   const [step] = plan.steps;
   const stopsRequest = family === "fault" && step?.do === "fail" && step.fault.form !== "disconnect";
   return (stopsRequest ? progressAt(step.fault, points) : undefined) ?? name.replace(POINT, "");

@@ -51,6 +51,8 @@ async function pauseFor(
     const replica = replicaOfRival(process, isAfter);
     if (otherFails) await rival.failAt(at, replica);
     else await (otherWaitsAt ? rival.runUpTo(otherWaitsAt, first.promise) : rival.run(replica, untilPassed && at));
+    // The request that has failed may leave a new lease, which must be able to expire too.
+    if (otherFails) delete play.end.agedMs;
     if (third !== undefined) await nextRival.run(replica);
     if (!thenFails || play.open.length > 0) return "go";
     play.end.hasLateFault = true;

@@ -29,7 +29,7 @@ test("each defect of an unfinished key fails, and `again` replays its trial", LI
   expect(stdout).toMatch(/POST \/gifts: when another cents comes with the key of a running request/);
   expect(stdout).toMatch(/POST \/tips: .* twice when it pauses beyond the service's own timeout/);
   const again = await idemproof(["again"], { directory });
-  expect(again.stdout, again.stderr).toContain("0 fixed, 4 failed again, 0 cannot tell");
+  expect(again.stdout, again.stderr).toContain("0 fixed, 3 failed again, 0 cannot tell");
 });
 
 test("both payloads may take effect after a lease, and a timeout may keep its key", LIMIT, async () => {
