@@ -1,7 +1,7 @@
 /**
- * Checks whether a journey of one request finds the same defects as `operations` do.
- * `node dist/harness/dev/benchmarks/zoo-journeys.js [id…]` prints the failures of each zoo target that uses a key. Each
- * command runs only if the previous command passes.
+ * Checks whether a journey finds the same defects as `operations` do.
+ * `node dist/harness/dev/benchmarks/zoo-journeys.js [id…]` prints the failures of each zoo target. Each command runs
+ * only if the previous command passes.
  */
 import { zooTargets } from "../../api/target/targets.ts";
 import { runAsJourney } from "../testing/zoo-journey-run.ts";
@@ -12,15 +12,13 @@ const COMMANDS = ["run . --quick --bail", "run . --bail", "fuzz . --seed 1 --bud
 const given = process.argv.slice(2);
 const ids = given.filter((one) => !one.startsWith("--"));
 const commands = given.includes("--quick") ? COMMANDS.slice(0, 1) : COMMANDS;
-const targets = (await zooTargets()).filter(
-  ({ id, part }) => part === undefined && (ids.length === 0 || ids.includes(id)),
-);
+const targets = (await zooTargets()).filter(({ id }) => ids.length === 0 || ids.includes(id));
 
 for (const target of targets) {
   for (const command of commands) {
     const ran = await runAsJourney(target, command, !given.includes("--no-contract"));
-    if (ran?.code === 0 && command !== commands.at(-1)) continue;
-    if (ran) process.stdout.write(`${[target.id, command, `exit ${ran.code}`, ran.failures.join("; ")].join("\t")}\n`);
+    if (ran.code === 0 && command !== commands.at(-1)) continue;
+    process.stdout.write(`${[target.id, command, `exit ${ran.code}`, ran.failures.join("; ")].join("\t")}\n`);
     break;
   }
 }

@@ -1,11 +1,12 @@
 /**
- * The `journeys` step of `.ci/run`. It runs a journey on each chosen service: the broken services of the zoo must fail,
- * and correct services must pass.
+ * The `journeys` step of `.ci/run`. It tests each chosen service as its user would: a broken service of the zoo must
+ * fail for its defect, and a correct service must pass.
  */
 import { shippedTargets, zooTargets } from "../../api/target/targets.ts";
 import { runAsJourney } from "../testing/zoo-journey-run.ts";
 import { CI_SEED } from "./part.ts";
 import { recordResult } from "./results.ts";
+import { NEED_CONTRACT, SYMPTOMS } from "./zoo-journey-facts.ts";
 import { BROKEN_JOURNEYS, CORRECT_JOURNEYS, type Group, partOf, STABLE_SEED } from "./zoo-part.ts";
 
 const COMMAND = `run . --quick --bail --seed ${STABLE_SEED}`;
@@ -28,15 +29,18 @@ async function checkAll(groups: readonly Group[], expected: number): Promise<voi
 async function check(id: string, expected: number, mayRetry: boolean): Promise<void> {
   const began = performance.now();
   const target = targets.find((one) => one.id === id);
-  const ran = target && (await runAsJourney(target, COMMAND, false));
-  if (ran === undefined) throw new Error(`found ${id} in zoo-part.ts, expected a shipped target with a key`);
+  if (target === undefined) throw new Error(`found ${id} in zoo-part.ts, expected a shipped target`);
+  const ran = await runAsJourney(target, COMMAND, NEED_CONTRACT.includes(id));
   if (ran.code === INCONCLUSIVE && mayRetry) {
     recordResult("retried", `journey ${id}: inconclusive`);
     return check(id, expected, false);
   }
   // Exit code 1 alone proves no failure, because Node.js also exits with 1 if it cannot load the command.
-  const isRight = ran.code === expected && (expected === PASSED || ran.failures.length > 0);
-  const result = isRight ? (ran.failures[0] ?? "passes") : `found exit code ${ran.code}, expected ${expected}`;
+  const [symptom = /./] = SYMPTOMS.find(([, ids]) => ids.includes(id)) ?? [];
+  const failure = ran.failures.find((one) => symptom.test(one));
+  const isRight = ran.code === expected && (expected === PASSED || failure !== undefined);
+  const wanted = expected === PASSED ? expected : `${expected} and a failure that matches ${symptom}`;
+  const result = isRight ? (failure ?? "passes") : `found exit code ${ran.code}, expected ${wanted}`;
   const line = `journey ${id}: ${result} (${Math.round((performance.now() - began) / 1000)} s)`;
   process.stdout.write(isRight ? `✓ ${line}\n` : `✗ ${line}\n${ran.stderr}${ran.stdout}`);
   recordResult(isRight ? "passed" : "failed", line);

@@ -48,7 +48,7 @@ export const STABLE_CLIENTS: readonly Group[] = [
   { count: 4, ids: ["no-key", "key-per-attempt", "key-in-memory", "constant-key", "body-changes"] },
 ];
 
-/** These targets fail a `--quick` run of a journey with one request. */
+/** These targets fail a `--quick` run of their journey. `zoo-journey-facts.ts` says why the others are missing. */
 export const BROKEN_JOURNEYS: readonly Group[] = [
   // A repeat or a controlled race finds these defects.
   {
@@ -87,9 +87,12 @@ export const BROKEN_JOURNEYS: readonly Group[] = [
   {
     count: 0,
     ids: [
+      "acknowledged-before-commit",
       "affected-rows-misread",
       "amount-rounded",
+      "balance-outside-commit",
       "blind-takeover",
+      "check-then-pay",
       "claim-lasts-a-day",
       "claim-without-lease",
       "cleanup-deletes-live-claim",
@@ -97,6 +100,7 @@ export const BROKEN_JOURNEYS: readonly Group[] = [
       "complete-without-condition",
       "decline-retried",
       "disconnect-releases-key",
+      "effect-before-inbox",
       "failed-key-taken-twice",
       "fresh-downstream-key",
       "insert-ignore-truncates",
@@ -107,14 +111,37 @@ export const BROKEN_JOURNEYS: readonly Group[] = [
       "job-repeats-steps",
       "key-ends-with-job",
       "key-suffix-collides",
+      "last-seat-sold-twice",
       "lease-on-app-clock",
       "lease-shorter-than-work",
       "long-answer-cut",
+      "marked-before-done",
+      "paid-before-payment",
+      "payment-drops-cents",
+      "payment-without-order",
       "process-local-store",
+      "provider-key-from-payment",
       "reconciler-guesses",
+      "redis-write-resent",
+      "refused-buyer-pays",
       "rejection-overwrites-record",
+      "release-by-anyone",
+      "return-races-webhook",
+      "run-repeats-after-crash",
+      "runs-overlap",
+      "scope-by-token",
+      "scope-without-resource",
       "server-error-stored",
+      "stale-event-wins",
       "state-checked-before-key",
+      "takeover-ignores-payload",
+      "takeover-only-once",
+      "takeover-without-fencing",
+      "token-restarts-after-release",
+      "total-applied-twice",
+      "two-events-two-credits",
+      "webhook-before-commit",
+      "webhook-echoes-call",
     ],
   },
 ];

@@ -42,5 +42,5 @@ function asInProduction({ contract, tables: _, ...file }: TargetFile, hasContrac
 }
 
 function isAboutCalls({ declared = [], seenIn = [] }: Shipped): boolean {
-  return [...declared, ...seenIn].some((id) => /downstream|blind|processor|call\b|resource/.test(id));
+  return [...declared, ...seenIn].some((id) => /downstream|blind|processor|call\b|resource|reconciler/.test(id));
 }

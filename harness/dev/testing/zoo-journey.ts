@@ -14,7 +14,7 @@ type Headers = Readonly<Record<string, string>> | undefined;
 const SOLD_OUT = 409;
 const KEPT = [
   ...["name", "processor", "dependencies", "contract", "work", "patienceMs"],
-  ...["tables", "limits", "rules", "http2"],
+  ...["tables", "limits", "rules"],
 ] as readonly (keyof TargetFile)[];
 
 /**

@@ -32,7 +32,7 @@ function endlessClaim({ group, trial }: Comparison): Anomaly | null {
     ...LOST,
     kind: "no-final-response",
     told: "refusal-after-failure",
-    actual: `the key stays in progress: the client got ${first.status}, but its retry gets ${retry.status}, even minutes later`,
+    actual: `the key stays in progress: the client got ${first.status}, but each retry gets ${retry.status}`,
     expected: "the same refusal",
   };
 }

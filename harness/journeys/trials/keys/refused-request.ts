@@ -7,8 +7,11 @@ import { FORMS } from "../../../model/run/route-identity.ts";
 import { hasStayedOpen } from "../../../model/run/stayed-open.ts";
 import type { TrialPlan } from "../../../model/run/trial-plan.ts";
 import { inTurn, trialOf } from "../../../model/run/trial-steps.ts";
+import { baseNameOf } from "../../../model/run/writes.ts";
 import type { HttpRequest } from "../../../model/target/operation.ts";
-import { sequenceTrial } from "../../plans/route-plans.ts";
+import { until } from "../../../service/until.ts";
+import { type ObservedStep, sequenceTrial } from "../../plans/route-plans.ts";
+import { ANY_TABLE } from "../../play/background/polls.ts";
 import { AGES_MS } from "../../play/ending/ending.ts";
 import { noteRemark } from "../experiments/life/key-life.ts";
 import { copyOf } from "../experiments/requests/variants.ts";
@@ -16,31 +19,50 @@ import { join } from "../journey-route.ts";
 import { invalidRequests } from "./key-experiments.ts";
 import { type Done, type KeyedRoute, playWithKey, type Screened } from "./key-play.ts";
 
+/** The end of a request may write its record once or twice. */
+const RENEWALS = { least: 3, withinMs: 1_500 };
+
 export async function screenRefusal(route: KeyedRoute): Promise<readonly Screened[]> {
   for (const request of invalidRequests(route)) {
     const seen = await playWithKey(route, async (play) => {
       const first = await play.sendAndLook({ request });
       if (first.reading !== "refusal" || first.hasRun) return undefined;
+      // Time cannot be simulated for a claim in the memory of a process.
       const isStored = play.hasStored;
-      return { first, isStored, retry: await play.sendAndLook({ request }), corrected: await play.sendAndLook({}) };
+      const [retry, corrected] = [await play.sendAndLook({ request }), await play.sendAndLook({})];
+      const isOpen = isStored && !corrected.hasRun && hasStayedOpen(first, retry, route.run.facts.repeat?.status);
+      return { first, retry, corrected, isOpen, isRenewed: isOpen && (await renewsClaim(route)) };
     });
     if (seen === undefined) continue;
-    const { first, isStored, retry, corrected } = seen;
+    const { first, retry, corrected, isOpen, isRenewed } = seen;
     if (route.contract === undefined && corrected.reading !== "success")
       noteRemark(route, `a ${first.status} uses up its key, so a corrected request needs a new key`);
     const refused = () => memberOf(route, request);
-    // Time cannot be simulated for a claim in the memory of a process.
-    const mayBeStuck = isStored && !corrected.hasRun && hasStayedOpen(first, retry, route.run.facts.repeat?.status);
     return [
-      { isSuspect: isEmptySuccess(retry), plan: () => afterRefusal(refused(), refused()) },
+      // Simulated time would end a lease that the service renews for ever.
+      { isSuspect: isEmptySuccess(retry) || isRenewed, plan: () => afterRefusal(refused(), refused()) },
       {
         isSuspect: isEmptySuccess(corrected) && !isEmptySuccess(retry),
         plan: () => afterRefusal(refused(), route.name),
       },
-      { isSuspect: mayBeStuck, plan: () => lateRetry(refused()) },
+      { isSuspect: isOpen && !isRenewed, plan: () => lateRetry(refused()) },
     ];
   }
   return [];
+}
+
+/** Whether the service goes on writing the record of the key after its response, as a forgotten heartbeat does. */
+async function renewsClaim({ target, run }: KeyedRoute): Promise<boolean> {
+  const { gate, scheduled, noise } = target;
+  const [{ length }, records] = [gate.observed, run.records.map(baseNameOf)];
+  const isRenewal = ({ at, isEmpty, tables }: ObservedStep): boolean =>
+    at.kind === "write" && !isEmpty && tables.some((table) => table === ANY_TABLE || records.includes(table));
+  const isRenewed = (): boolean => gate.observed.slice(length).filter(isRenewal).length >= RENEWALS.least;
+  // Without a renewal in real time, fire the timers of a slower heartbeat.
+  if (!(await until(isRenewed, RENEWALS.withinMs))) await scheduled.finish(0);
+  // Each later play would otherwise wait for such a timer to end.
+  if (isRenewed()) for (const { site, ms } of (await scheduled.pending()) ?? []) noise.usualTimers.add(site, ms);
+  return isRenewed();
 }
 
 function isEmptySuccess({ reading, hasRun }: Done): boolean {

@@ -1,0 +1,75 @@
+/** What the zoo's targets need as journeys, how they must fail, and why some are left out. */
+
+/** These defects break only a contract, so their journeys keep it. All others run without one. */
+export const NEED_CONTRACT: readonly string[] = [
+  "amount-rounded",
+  "collation-folds-keys",
+  "decline-retried",
+  "disconnect-releases-key",
+  "internal-header-obeyed",
+  "invalid-requests-collide",
+  "original-headers-lost",
+];
+
+/** The occasion or the harm that a failure must name, so that a target fails for its own defect. */
+export const SYMPTOMS: readonly (readonly [RegExp, readonly string[]])[] = [
+  [
+    /race/,
+    [
+      "check-then-act",
+      "lock-without-second-look",
+      "snapshot-hides-winner",
+      "affected-rows-misread",
+      "effect-before-inbox",
+      "check-then-pay",
+      "runs-overlap",
+      "last-seat-sold-twice",
+    ],
+  ],
+  [
+    /lease expires/,
+    [
+      "complete-without-condition",
+      "lease-shorter-than-work",
+      "takeover-without-fencing",
+      "release-by-anyone",
+      "token-restarts-after-release",
+    ],
+  ],
+  [
+    /database error|crash/,
+    [
+      "marked-before-done",
+      "run-repeats-after-crash",
+      "paid-before-payment",
+      "acknowledged-before-commit",
+      "balance-outside-commit",
+      "payment-without-order",
+    ],
+  ],
+  [/repeat/, ["total-applied-twice"]],
+  [/lost reply/, ["redis-write-resent"]],
+  [/every retry is refused after a crash/, ["takeover-only-once"]],
+  [/stays in progress/, ["validation-error-blocks-key"]],
+  [/suffix/, ["key-suffix-collides"]],
+  [/second credential/, ["scope-by-token"]],
+  [/another object/, ["scope-without-resource"]],
+  [/different keys/, ["provider-key-from-payment"]],
+  [/paid-in-full/, ["payment-drops-cents"]],
+];
+
+/** Why a quick run of a journey does not show each of the other defects. */
+export const NOT_AS_JOURNEYS: Readonly<Record<string, string>> = {
+  "busy-store-skips-key": "it needs a load",
+  "lease-ends-in-pool-queue": "it needs a load",
+  "rate-limit-stored": "it needs a load above the rate limit",
+  "inbox-forgets-early": "it needs more later events than the inbox holds",
+  "inbox-shared-by-endpoints": "it needs one event at two endpoints, and then the test itself loses the effect",
+  "poison-blocks-queue": "its messages come from a queue, and a test sends only HTTP",
+  "consumer-without-inbox": "a run cannot restore Kafka",
+  "resharded-between-retries": "a journey deploys no other version",
+  "outbox-per-delivery": "its relay sends nothing, so the run is inconclusive and asks for the receiver",
+  "claim-not-durable": "--quick never crashes the database",
+  "cache-decides": "no trial makes Redis lose a key",
+  "reconciler-completes-anyway": "no trial pauses the job that recovers a failed request",
+};

@@ -1,0 +1,46 @@
+// @module-tag toxiproxy
+import { randomUUID } from "node:crypto";
+import { join } from "node:path";
+import { expect, test } from "vitest";
+import { idemproof } from "../../../dev/testing/command.ts";
+import { temporaryFiles } from "../../../dev/testing/temporary-files.ts";
+import { reportSchema } from "../../../report/report.ts";
+
+const SERVER = join(import.meta.dirname, "../../../dev/testing/odd-keys-server.js");
+const CORRECT = ["/hashes", "/only-uuids", "/overflows", "/refuses-repeats", "/folds-hex"];
+const BROKEN = {
+  "/skips-long": "a repeat with a long key",
+  "/claims-late": "a repeat with a long key",
+  "/skips-short": "a repeat with an unusual key",
+  "/drops-long-reply": "a repeat with a long text",
+  "/cuts": "a second request with a key that differs only at its end",
+  "/strips": "a second request with a key that differs only in punctuation",
+  "/folds-mixed": "a second request with a key that differs only in case",
+  "/locks-by-suffix": "a second request with the first key and a suffix",
+  "/rounds": "a second request with a fraction in a number",
+  "/keeps-claim": "a second request with a refused payload",
+  "/forgets-refusal": "a second request with a refused payload",
+};
+
+test("without a contract, an odd key or a refused request fails a route only if it does harm", async () => {
+  const steps = [...CORRECT, ...Object.keys(BROKEN)].map((path) => {
+    const key = path === "/folds-mixed" ? "q83vEjRWeJCrze8SNFZ4kA" : randomUUID();
+    return { request: { path, headers: { "idempotency-key": key }, body: { item: "book", amount: 1999 } } };
+  });
+  const env = { PORT: "${port}", DATABASE_URL: "${postgres}" };
+  const start = { command: `exec "${process.execPath}" "${SERVER}"`, env, ready: "GET /" };
+  const directory = await temporaryFiles({
+    "target.yaml": JSON.stringify({ name: "odd-keys", start, journeys: { smoke: { file: "a.yaml" } } }),
+    "a.yaml": JSON.stringify({ steps }),
+  });
+
+  const { stdout } = await idemproof(["run", ".", "--quick", "--json", "--only", "malformed-keys"], { directory });
+  const { routes = [], invariants } = reportSchema.parse(JSON.parse(stdout));
+  const failures = invariants.flatMap(({ violations }) => violations.flatMap(({ route }) => route ?? []));
+  expect(failures.map(({ name, identity }) => [name.replace("POST ", ""), identity?.name]).sort()).toEqual(
+    Object.entries(BROKEN).sort(),
+  );
+  for (const path of CORRECT) expect(routes.find(({ route }) => route === `POST ${path}`)?.result, path).toBe("pass");
+  expect(stdout).toContain("a corrected request needs a new key");
+  expect(stdout).toContain("differ only in letter case count as one");
+}, 240_000);
