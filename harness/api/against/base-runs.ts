@@ -1,16 +1,14 @@
 /** Plays the trials of the branch on the merge base, unless an earlier run has kept their results. */
 import { join } from "node:path";
 import { escaped } from "../../core/escaped.ts";
-import { asFailure, messageOf } from "../../core/fail.ts";
+import { messageOf } from "../../core/fail.ts";
 import { mapValues } from "../../core/map-values.ts";
 import { withUserPaths } from "../../core/user-paths.ts";
 import { warn } from "../../core/warning.ts";
 import type { TestChoice } from "../../model/run/test-choice.ts";
-import { redacted, secretsOf } from "../../model/target/secrets.ts";
 import type { DescribedTarget } from "../../model/target/target.ts";
 import { WIND_DOWN_MS } from "../../operations/run/budget.ts";
 import { reportOf } from "../reports/run-report.ts";
-import { shownPath } from "../reports/shown-path.ts";
 import type { Present } from "../resume/run-inputs.ts";
 import { run } from "../run/engine.ts";
 import { ONLY_PROGRESS } from "../run/only-progress.ts";
@@ -18,8 +16,7 @@ import { withRoutesInCode } from "../run/routes-in-code.ts";
 import type { RunOptions } from "../run/run-options.ts";
 import { prefixed } from "../run/run-parts.ts";
 import type { TargetPart } from "../target/target-parts.ts";
-import { Unproved } from "./base-proof.ts";
-import { BaseService } from "./base-service.ts";
+import { BaseService, whyNotStarted } from "./base-service.ts";
 import { groupsOf, type Judged } from "./base-work.ts";
 import { baseInputsOf } from "./kept/base-inputs.ts";
 import { KeptBuild } from "./kept/kept-build.ts";
@@ -156,14 +153,4 @@ async function runBase(
 function sayNotKept(error: unknown): null {
   warn(escaped(`the results of the merge base are not kept: ${withUserPaths(messageOf(error))}`));
   return null;
-}
-
-function whyNotStarted(error: unknown, { file }: DescribedTarget, { signal, directory }: RunOptions): string {
-  if (signal.aborted) return "the run was interrupted before the base had played";
-  const { headline, code } = asFailure(error);
-  const logs = code === "unavailable" ? "" : `. Its logs are in ${shownPath(directory)}`;
-  const cause = headline.replace(/[;.] its (last lines|output).*/i, "");
-  const subject =
-    error instanceof Unproved ? "the base has not proved that it ran its own code" : "the base does not start";
-  return redacted(`${subject}: ${cause}${logs}`, secretsOf(file));
 }

@@ -22,6 +22,7 @@ export interface BenchArguments extends EnvironmentChoices, TrafficOptions {
   readonly expired?: number;
   readonly operation?: string;
   readonly route?: string;
+  readonly against?: string;
   readonly aa?: boolean;
   readonly threshold?: readonly string[];
   readonly lateness?: number;
@@ -64,6 +65,10 @@ export function addBenchOptions(command: Command): Command {
         "which route of a journey to measure (default: every route with an idempotency key, if the target file has no operations)",
       ).conflicts(["operation", "expired"]),
     )
+    .option(
+      "--against <ref>",
+      "also measure the merge base of this Git branch or commit, and fail if a key costs more now",
+    )
     .option("--aa", "compare the baseline with itself (an A/A test), which must show no difference")
     .option(
       "--lateness <time>",
@@ -91,7 +96,7 @@ export function addBenchOptions(command: Command): Command {
   return addDatabaseOption(addTrafficOptions(withStorage))
     .option(
       "--threshold <limit>",
-      "a condition for passing, such as 'first-use.p99.difference < 5ms' (repeatable)",
+      "a condition for passing, such as 'first-use.p99.difference < 5ms', or with --against 'statements <= base + 1' (repeatable)",
       collect,
     )
     .option("--report-dir <path>", "the report folder", folderPath, "reports/latest/bench")
@@ -127,6 +132,7 @@ export function argumentsAgain(words: readonly string[], options: BenchArguments
     ...(expired === undefined ? [] : ["--expired", String(expired)]),
     ...(operation === undefined ? [] : ["--operation", operation]),
     ...(options.route === undefined ? [] : ["--route", options.route]),
+    ...(options.against === undefined ? [] : ["--against", options.against]),
     ...(aa ? ["--aa"] : []),
     ...threshold.flatMap((text) => ["--threshold", text]),
     ...(options.timeout === TIMEOUT_MS ? [] : ["--timeout", String(options.timeout)]),

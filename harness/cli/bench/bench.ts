@@ -14,20 +14,22 @@ import { SEED_MAX } from "../../api/run/run-size.ts";
 import { isDirect } from "../../api/target/direct-options.ts";
 import { checkHosts } from "../../api/target/hosts.ts";
 import { checkHasKeys } from "../../api/target/part-scenarios.ts";
-import { partsAt, type TargetParts } from "../../api/target/target-parts.ts";
+import { partsAt, type TargetPart, type TargetParts } from "../../api/target/target-parts.ts";
 import { sourceArguments } from "../../api/target/target-source.ts";
 import { interruption } from "../../api/terminal/interruption.ts";
 import { progressOn } from "../../api/terminal/progress.ts";
 import { exitCodeOf } from "../../core/exit.ts";
 import { Failure } from "../../core/fail.ts";
 import { shellWord } from "../../core/shell-word.ts";
+import { warn } from "../../core/warning.ts";
 import { ReportDirectory } from "../../history/report-directory.ts";
+import { limitsOf } from "../../load/bench/against/growth-limit.ts";
 import { bench } from "../../load/bench/bench.ts";
 import type { BenchOptions } from "../../load/bench/bench-options.ts";
 import { benchMarkdown } from "../../load/bench/report/bench-markdown.ts";
 import { benchWithoutPass } from "../../load/bench/report/without-pass.ts";
-import { thresholdOf } from "../../load/bench/threshold.ts";
-import type { DescribedTarget, Target } from "../../model/target/target.ts";
+import { NoKeyedRoute } from "../../load/bench/routes/chosen-steps.ts";
+import type { Target } from "../../model/target/target.ts";
 import { invariants } from "../../operations/judge/invariants/list.ts";
 import { writeJobSummary } from "../output/job-summary.ts";
 import { addBenchOptions, argumentsAgain, type BenchArguments, volumeIn } from "./bench-arguments.ts";
@@ -44,11 +46,14 @@ export function benchCommand(): Command {
 }
 
 async function benchOnce(paths: readonly string[], options: BenchArguments): Promise<number> {
-  const thresholds = (options.threshold ?? []).map(thresholdOf);
+  const ref = options.against;
+  const { fixed: thresholds, growth: limits } = limitsOf(options.threshold ?? [], ref !== undefined);
   checkCombination(paths, options);
   const files: TargetParts[] = [];
   for (const path of paths.length > 0 ? paths : [undefined]) files.push(await partsAt(path, options));
-  const targets: readonly Target[] = targetsIn(files, options);
+  const parts = partsIn(files, options);
+  const targets: readonly Target[] = parts.map(({ target }) => target);
+  if (ref !== undefined) checkComparable(targets);
   const words = files.map(([{ source }]) => (source ? sourceArguments(source) : []));
   const remote = remoteLoadOf(targets, options);
   if (options.dryRun) {
@@ -61,6 +66,16 @@ async function benchOnce(paths: readonly string[], options: BenchArguments): Pro
   const signal = interruption();
   const directory = resolve(options.reportDir);
   await using _ = await ReportDirectory.claim(directory);
+  await using against =
+    ref === undefined || parts[0] === undefined
+      ? undefined
+      : new (await import("../../api/against/bench-base.ts")).BenchBase(parts[0], {
+          ref,
+          limits,
+          directory,
+          signal,
+          progress,
+        });
   const seed = options.seed ?? randomInt(SEED_MAX);
   const settings: BenchOptions = {
     load: {
@@ -73,6 +88,7 @@ async function benchOnce(paths: readonly string[], options: BenchArguments): Pro
     expired: options.expired ?? null,
     choices: { operation: options.operation, again: options.aa === true },
     thresholds,
+    against,
     lateMicrosMax: scaled(options.lateness),
     backends: backendsOf(options),
     timeoutMs: options.timeout,
@@ -80,7 +96,8 @@ async function benchOnce(paths: readonly string[], options: BenchArguments): Pro
     version,
     command: [ownCommand("bench"), ...argumentsAgain(words.flat(), options, seed).map(shellWord)].join(" "),
     checkCommand: (history) => `${ownCommand("check")} ${shellWord(relative(process.cwd(), join(directory, history)))}`,
-    runCommand: (target) => [ownCommand(), ...(words[targets.indexOf(target)] ?? []).map(shellWord)].join(" "),
+    runCommand: (target) =>
+      [ownCommand(), ...(words[targets.indexOf(target)] ?? words[0] ?? []).map(shellWord)].join(" "),
     signal,
     progress,
   };
@@ -88,7 +105,15 @@ async function benchOnce(paths: readonly string[], options: BenchArguments): Pro
   const measuring = targets.some(({ file }) => file.journeys)
     ? (await import("../../load/bench/routes/route-bench.ts")).benchRoutes(targets, options.route, settings)
     : bench(targets, invariants, settings);
-  const measured = await measuring.finally(progress.end);
+  const measured = await measuring.finally(progress.end).catch((error: unknown) => {
+    // The job of a pull request must not fail in a service that has no key yet.
+    if (error instanceof NoKeyedRoute && against && thresholds.length === 0) return null;
+    throw error;
+  });
+  if (measured === null) {
+    warn("no route has a key, so there is nothing to compare");
+    return exitCodeOf("pass");
+  }
   const report = await saveThenShow(measured, {
     signal,
     withoutPass: benchWithoutPass,
@@ -110,11 +135,20 @@ function checkCombination(paths: readonly string[], options: BenchArguments): vo
     );
 }
 
+function checkComparable(targets: readonly Target[]): void {
+  if (targets.length > 1) throw new Failure("usage", `--against: found ${targets.length} targets, expected one`);
+  if (targets[0]?.file.start === undefined)
+    throw new Failure(
+      "usage",
+      "--against: the bench does not start this service, so it cannot start its base. Use a target file with `start`, or leave out --against",
+    );
+}
+
 /**
  * All targets are measured in the same way. Journeys are used with `--route`, or if one target has nothing else.
  * Otherwise operations are used.
  */
-function targetsIn(files: readonly TargetParts[], { route, operation }: BenchArguments): readonly DescribedTarget[] {
+function partsIn(files: readonly TargetParts[], { route, operation }: BenchArguments): readonly TargetPart[] {
   const isOfRoutes = route !== undefined || files.some(([{ target }]) => target.file.journeys);
   if (isOfRoutes && operation !== undefined)
     throw new Failure(
@@ -122,15 +156,16 @@ function targetsIn(files: readonly TargetParts[], { route, operation }: BenchArg
       "--operation: found a target file with only journeys, expected --route, such as --route 'POST /orders'",
     );
   return files.map((parts) => {
-    const { target } = (isOfRoutes && parts.find((one) => one.target.file.journeys)) || parts[0];
-    if (target.file.journeys) return startedForLoad(withoutSuites(target));
+    const part = (isOfRoutes && parts.find((one) => one.target.file.journeys)) || parts[0];
+    const { target } = part;
+    if (target.file.journeys) return { ...part, target: startedForLoad(withoutSuites(target)) };
     if (isOfRoutes)
       throw new Failure(
         "usage",
         `${target.file.name}: found no \`journeys\`, expected them in each file to measure a route. For an operation, use --operation`,
       );
     checkHasKeys(target, "bench");
-    return target;
+    return part;
   });
 }
 

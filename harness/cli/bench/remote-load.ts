@@ -30,10 +30,12 @@ export interface RemoteLoad extends TrafficCost {
 export function remoteLoadOf(targets: readonly Target[], options: BenchArguments): RemoteLoad | undefined {
   const remote = targets[0]?.remote;
   if (!remote?.isDirect && !remote?.rate) return undefined;
-  const { objectsMax = Infinity, isDirect } = remote;
+  const { objectsMax = Infinity } = remote;
   const choices = { operation: options.operation, again: options.aa === true };
-  // With `--url`, a probe may add one more request class as the baseline.
-  const classes = targets.flatMap((one) => measuredOperationOf(one, choices).classes).length + (isDirect ? 1 : 0);
+  // A probe may add the baseline as one more class of requests.
+  const classes = targets.flatMap((one) => [
+    ...new Set(["baseline", ...measuredOperationOf(one, choices).classes]),
+  ]).length;
   const fewest = classes * BLOCKS_MIN;
   const needed = FIRST_REQUESTS + fewest + classes;
   if (objectsMax < needed)

@@ -119,7 +119,16 @@ export const HELP_LAYOUTS: Readonly<Record<string, HelpLayout>> = {
   },
   bench: {
     groups: {
-      [EVERYDAY]: ["--route", "--operation", "--duration", "--threshold", "--report-dir", "--json", "--verbose"],
+      [EVERYDAY]: [
+        "--route",
+        "--operation",
+        "--duration",
+        "--against",
+        "--threshold",
+        "--report-dir",
+        "--json",
+        "--verbose",
+      ],
       Traffic: ["--rate", "--pace", "--timeout", "--lateness", "--seed", "--aa"],
       Storage: ["--volume", "--retention", "--expired"],
       [AT_URL]: [...URL_FLAGS, "--dry-run"],
@@ -127,7 +136,7 @@ export const HELP_LAYOUTS: Readonly<Record<string, HelpLayout>> = {
     },
     examples: [
       ["Measure what a key costs", "bench target.yaml"],
-      ["Limit that cost in CI", "bench target.yaml --threshold 'first-use.p50.difference < 15ms'"],
+      ["Fail a pull request that makes keys slower", "bench target.yaml --against origin/main"],
       ["Measure a service that is already running", `bench ${ORDER}`],
     ],
   },

@@ -113,6 +113,8 @@
 "`bench` or `load` finds no harm, but misses a threshold":
   - "exits with 4 if only a threshold is missed, and with 3 if its result is unknown"
   - "exits with 4 if shed load misses a threshold"
+"`bench --against` finds that a key costs more than on the merge base":
+  - "a pull request whose key costs one more statement exits with 4"
 "Under `load`, the service sustains no rate that was tried, or does not recover":
   - "a service that sustains no rate, or stays down, gets the exit code of a missed threshold"
 "Idemproof itself has a bug":

@@ -24,13 +24,14 @@ const MANAGERS = [
 interface Job {
   readonly setup: readonly Step[];
   readonly run: Step;
-  /** The condition under which this job saves its caches. */
-  readonly savesIf: string;
+  /** The condition under which this job saves its caches. Without one, it only restores them. */
+  readonly savesIf?: string;
 }
 
 export function withCaches(project: CiProject, { suffix }: WorkflowFile, job: Job): readonly Step[] {
   const packages = packageCache(project, suffix, job);
   const results = resultCache(project, suffix, job);
+  if (job.savesIf === undefined) return [packages.restore, ...job.setup, results.restore, job.run];
   // `start.install` downloads packages too. With a secret they may be private, so they stay out of the cache.
   const running = startsWithSecrets(project) ? [packages.save, job.run] : [job.run, packages.save];
   return [packages.restore, ...job.setup, results.restore, ...running, results.save];

@@ -45,6 +45,17 @@ export class CiProject {
     return Object.keys(valueIn(this.target, ["journeys"]) ?? {});
   }
 
+  /** Whether `bench --against` can start the service, and has a test or an operation to measure. */
+  get canBench(): boolean {
+    const has = (...path: readonly string[]): boolean => valueIn(this.target, path) !== undefined;
+    const [operation] = Object.keys(valueIn(this.target, ["operations"]) ?? {});
+    const hasRequest =
+      operation === undefined
+        ? this.journeys.some((name) => !has("journeys", name, "suite"))
+        : !has("operations", operation, "pending");
+    return has("start") && hasRequest;
+  }
+
   /** The files from which journeys take their requests, relative to the target file. */
   get journeyFiles(): readonly string[] {
     const files = this.journeys.flatMap((name) => valueIn(this.target, ["journeys", name, "file"]));

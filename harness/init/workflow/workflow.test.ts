@@ -50,9 +50,24 @@ test("a merge queue gets the required check against its base commit, and the gat
   const [gate, nightly] = await workflowsOf({}, JOURNEYS);
   expect(Object.keys(gate.on)).toEqual(["pull_request", "merge_group", "workflow_dispatch"]);
   expect(Object.keys(nightly.on)).toEqual(["schedule", "workflow_dispatch"]);
-  expect(Object.keys(gate.jobs)).toEqual(["idemproof"]);
+  expect(Object.keys(gate.jobs)).toEqual(["idemproof", "key-cost"]);
   expect(gate.jobs.idemproof.if).toBeUndefined();
   expect(JSON.stringify(gate.jobs)).toContain('"IDEMPROOF_BASE":"${{ github.event.merge_group.base_sha || ');
+});
+
+test.each([
+  [JOURNEYS, true],
+  ["start: {}\noperations: { pay: {} }", true],
+  ["start: {}\noperations: { pay: { pending: {} } }", false],
+  ["start: {}\njourneys: { a: { suite: npm test } }", false],
+  ["urls: [http://localhost:3000]\noperations: { pay: {} }", false],
+])("a job of its own compares the cost of a key with the base: %j", async (target, hasJob) => {
+  const steps: readonly Step[] | undefined = (await jobsOf({}, target))["key-cost"]?.steps;
+  expect(steps && [steps[0]?.with, commandsIn(steps).at(-1)]).toEqual(
+    hasJob
+      ? [{ "fetch-depth": 0 }, expect.stringMatching(/ bench target.yaml --against "\$IDEMPROOF_BASE"$/)]
+      : undefined,
+  );
 });
 
 /** Evaluates the expressions in a text. They use only the operators that JavaScript has too. */
@@ -108,7 +123,7 @@ test("each target file of a repository gets one workflow, from whichever folder 
     const nightly = nightlyWorkflow(new CiProject(join(root, folder), file, JOURNEYS), { kind: "tarball" });
     return [addedWorkflow(root, folder, file), nightly].flatMap((text) => Object.keys(parse(text).jobs));
   });
-  expect(new Set(jobs).size).toBe(4 * services.length);
+  expect(new Set(jobs).size).toBe(5 * services.length);
 });
 
 test("the workflow of e3d817d5 stays with its service", async () => {

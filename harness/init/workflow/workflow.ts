@@ -1,5 +1,5 @@
 /**
- * Generates the workflows for GitHub Actions: a quick run of what a pull request has changed, and a full run each night.
+ * Generates the workflows for GitHub Actions: a quick run and a bench for each pull request, and a full run each night.
  * They are two files, because GitHub disables a whole workflow with a schedule after 60 quiet days.
  */
 
@@ -18,7 +18,7 @@ import { targetArgument, type WorkflowFile, workflowFileOf } from "./workflow-fi
 /** The cron schedule of the nightly run. It avoids minute 0, when GitHub may delay or drop scheduled runs. */
 const NIGHTLY = "17 2 * * *";
 /** The time budgets of the runs. They stay below six hours, after which GitHub ends any job. */
-const BUDGET_MINUTES = { pullRequest: 60, shard: 300 };
+const BUDGET_MINUTES = { pullRequest: 60, bench: 60, shard: 300 };
 /** The extra time that a job gets beyond its budget, to install packages and to upload its report. */
 const OVERHEAD_MINUTES = 30;
 /** The commit that a merge queue builds on, or the branch that a pull request targets, or else the default branch. */
@@ -38,7 +38,10 @@ export function gateWorkflow(project: CiProject, source: PackageSource): string 
       "cancel-in-progress": true,
     },
     // Branch protection knows a check only by the name of its job, so job names must differ between workflows.
-    jobs: { [`idemproof${suffix}`]: pullRequestJob(project, source, file) },
+    jobs: {
+      [`idemproof${suffix}`]: pullRequestJob(project, source, file),
+      ...(project.canBench && { [`key-cost${suffix}`]: benchJob(project, source, file) }),
+    },
   });
 }
 
@@ -68,7 +71,7 @@ function pullRequestJob(project: CiProject, source: PackageSource, file: Workflo
   // Pass the branch name in an environment variable. Placed directly in the command, it could inject shell code.
   const base = { IDEMPROOF_BASE: BASE };
   const flags = `--quick${selects ? ' --against "$IDEMPROOF_BASE"' : ""} --budget ${minutes}m`;
-  const run = runStep(project, source, file, flags, selects ? base : {});
+  const run = runStep(project, source, file, ["run", flags], selects ? base : {});
   return {
     // This job has no condition, because GitHub counts a skipped required check as passed.
     ...runnerOf(project, minutes),
@@ -86,6 +89,20 @@ function pullRequestJob(project: CiProject, source: PackageSource, file: Workflo
   };
 }
 
+/** A job of its own, so that no other work shares its machine. It saves no cache, because the other job does. */
+function benchJob(project: CiProject, source: PackageSource, file: WorkflowFile) {
+  const run = runStep(project, source, file, ["bench", '--against "$IDEMPROOF_BASE"'], { IDEMPROOF_BASE: BASE });
+  return {
+    ...runnerOf(project, BUDGET_MINUTES.bench),
+    steps: [
+      checkoutStep(project, { "fetch-depth": 0 }),
+      ...secretSteps(project),
+      ...withCaches(project, file, { setup: runSetup(project, source), run }),
+      uploadStep(project, "idemproof-key-cost", "reports"),
+    ],
+  };
+}
+
 function planJob(project: CiProject) {
   return {
     ...runnerOf(project, 0),
@@ -98,7 +115,7 @@ function planJob(project: CiProject) {
 function shardJob(project: CiProject, source: PackageSource, file: WorkflowFile) {
   const minutes = BUDGET_MINUTES.shard;
   const flags = `--shard "$IDEMPROOF_SHARD" --run-name "$GITHUB_RUN_ID" --budget ${minutes}m`;
-  const run = runStep(project, source, file, flags, {
+  const run = runStep(project, source, file, ["run", flags], {
     IDEMPROOF_SHARD: "${{ matrix.shard }}/${{ strategy.job-total }}",
   });
   return {
@@ -146,12 +163,12 @@ function runStep(
   project: CiProject,
   source: PackageSource,
   { path, nightlyPath }: WorkflowFile,
-  flags: string,
+  [command, flags]: readonly ["run" | "bench", string],
   env: Step["env"],
 ): Step {
   return {
     name: "Run Idemproof",
-    run: `${installedCommand(project, source)} run ${targetArgument(project.file)} ${flags}`,
+    run: `${installedCommand(project, source)} ${command} ${targetArgument(project.file)} ${flags}`,
     env: {
       ...env,
       IDEMPROOF_CACHE_SCOPE: `\${{ hashFiles('${path}', '${nightlyPath}') }}`,

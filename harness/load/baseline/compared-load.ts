@@ -3,6 +3,7 @@
 import type { ComparedLoad } from "../report/load-baseline.ts";
 import type { LoadFigures, LoadReport } from "../report/load-report.ts";
 import { percentText, rateText } from "../report/load-words.ts";
+import { spreadOf } from "./noise.ts";
 
 /**
  * The conditions that define the traffic. If they differ, the same service gives different figures. Other conditions
@@ -19,15 +20,18 @@ export interface Difference {
 }
 
 export function comparedLoad(report: LoadReport): ComparedLoad {
-  const { figures, total, load, machine, startedAt, disruptions } = report;
+  const { figures, total, load, machine, startedAt, disruptions, otherWork } = report;
   const parts = Object.entries(figures.byOperation ?? {}).map(([name, part]) => [name, valuesOf(part)]);
   const isOffered = load.mode === "rate" || load.mode === "stages";
   const faults = new Set(disruptions.map(({ id }) => id).filter((id) => id !== "overload"));
   const shares = Object.entries(load.shares ?? {}).map(([name, share]) => `${name} ${percentText(share)}`);
   const { duplicates, retries, mismatches } = load.mix;
+  const values = valuesOf(figures);
   return {
     startedAt,
-    values: valuesOf(figures),
+    values,
+    ...(values && { spread: spreadOf(report, values) }),
+    ...(otherWork !== undefined && { otherWork }),
     ...(parts.length > 0 && { byOperation: Object.fromEntries(parts) }),
     conditions: {
       target: report.target,

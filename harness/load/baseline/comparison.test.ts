@@ -13,7 +13,14 @@ import { withComparison } from "./comparison.ts";
 function loadWith(p99Ms: number, more: Partial<LoadReport> = {}, offered = 500): LoadReport {
   const report = loadSketch([["rate", offered]], { load: loadSketches.short.load });
   const latencyMicros = { p50: 1_000, p90: 2_000, p99: p99Ms * 1000, "p99.9": 900_000, max: 900_000 };
-  return { ...report, figures: { ...report.figures, latencyMicros, errors: report.figures.requests / 50 }, ...more };
+  const timeline = report.timeline.map((point) => ({ ...point, latencyMicros }));
+  const figures = { ...report.figures, latencyMicros, errors: report.figures.requests / 50 };
+  return { ...report, figures, timeline, ...more };
+}
+
+/** A load whose seconds have these values of p99. */
+function unsteadyLoad(p99Ms: number, seconds: readonly number[]): LoadReport {
+  return loadWith(p99Ms, { timeline: seconds.flatMap((ms, at) => loadWith(ms).timeline[at] ?? []) });
 }
 
 function compared(now: LoadReport, limit: string, before = loadWith(100), file = "old.json"): LoadReport {
@@ -69,6 +76,27 @@ test("a limit for one operation of a mix looks only at that operation", () => {
   expect(resultOf("refund: p99 < baseline + 10%", mixWith(100))).toBe("missed");
   expect(resultOf("order: p99 < baseline + 10%", mixWith(100))).toBe("pass");
   expect(resultOf("refund: p99 < baseline + 10%", loadWith(900))).toBe("inconclusive");
+});
+
+test.each<[string, LoadReport, LoadReport, string]>([
+  ["a busy machine", loadWith(100), loadWith(300, { otherWork: 0.6 }), "inconclusive"],
+  ["two busy machines", loadWith(100, { otherWork: 0.6 }), loadWith(300, { otherWork: 0.6 }), "inconclusive"],
+  ["a busier machine", loadWith(100, { otherWork: 0.02 }), loadWith(300, { otherWork: 0.2 }), "inconclusive"],
+  ["an idle machine", loadWith(100, { otherWork: 0.02 }), loadWith(300, { otherWork: 0.05 }), "missed"],
+  ["one slow second", loadWith(100), unsteadyLoad(300, [100, 95, 900, 105, 100]), "inconclusive"],
+  ["an unsteady baseline", unsteadyLoad(100, [60, 80, 100, 130, 150]), loadWith(125), "inconclusive"],
+  ["a change beyond the noise", unsteadyLoad(100, [60, 80, 100, 130, 150]), loadWith(200), "missed"],
+  ["a busy baseline", loadWith(300, { otherWork: 0.6 }), loadWith(200), "inconclusive"],
+  ["a limit that is kept on a busy machine", loadWith(100), loadWith(100, { otherWork: 0.6 }), "pass"],
+])("noise decides no limit: %s", (_, before, now, result) => {
+  expect(compared(now, "p99 < baseline + 10%", before).result).toBe(result);
+});
+
+test("a few more errors are chance, and a busy machine does not excuse many", () => {
+  const withErrors = (errors: number) =>
+    loadWith(100, { figures: { ...loadWith(100).figures, errors }, otherWork: 0.6 });
+  expect(compared(withErrors(70), "errors <= baseline").result).toBe("inconclusive");
+  expect(compared(withErrors(300), "errors <= baseline").result).toBe("missed");
 });
 
 test("another target gives only a warning", () => {

@@ -3,12 +3,13 @@
  * rate search, and never hide a violation.
  */
 
-import { changeText, valueText } from "../report/baseline-lines.ts";
+import { changeText, isShare, valueText } from "../report/baseline-lines.ts";
 import type { Baseline, Comparison } from "../report/load-baseline.ts";
 import type { LoadReport } from "../report/load-report.ts";
 import { thresholdText } from "../report/load-words.ts";
 import { type ChangeLimit, keepsLimit } from "./change-limit.ts";
 import { comparedLoad, differencesOf, valuesIn } from "./compared-load.ts";
+import { whyEasy, whySlowed, withoutNoise } from "./noise.ts";
 
 type Judged = LoadReport["thresholds"][number];
 
@@ -50,6 +51,21 @@ function judgeLimit(limit: ChangeLimit, comparison: Comparison | undefined, deci
   const change = before === now ? "" : ` (${changeText(figure, before, now)})`;
   const found = `measured ${valueText(figure, now)}${change}, and the baseline has ${valueText(figure, before)}`;
   if (comparison.now.doubt !== null) return unknown(`${found}, but this load ${comparison.now.doubt}`);
-  if (!keepsLimit(limit, before, now)) return { text, result: "missed", reason: found };
-  return decisive === undefined ? { text, result: "met", reason: found } : unknown(`${found}, but ${decisive}`);
+  const isKept = keepsLimit(limit, before, now);
+  const doubt = isKept
+    ? (decisive ?? whyEasy(comparison.before, comparison.now))
+    : whyNoise(limit, comparison, [before, now]);
+  return doubt === null
+    ? { text, result: isKept ? "met" : "missed", reason: found }
+    : unknown(`${found}, but ${doubt}`);
+}
+
+/** Why the machine may be the cause of a missed limit. Null if it cannot be. */
+function whyNoise(limit: ChangeLimit, comparison: Comparison, values: readonly [number, number]): string | null {
+  const { figure } = limit;
+  if (keepsLimit(limit, ...withoutNoise(figure, comparison, values)))
+    return "it varies by as much within each load. `bench --against` compares two versions without that noise";
+  // A slow machine causes errors only through timeouts and refusals.
+  const isOfSpeed = !isShare(figure) || (comparison.now.values?.shed ?? 0) > 0;
+  return isOfSpeed ? whySlowed(comparison.before, comparison.now) : null;
 }

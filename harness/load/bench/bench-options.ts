@@ -1,6 +1,7 @@
 import type { Progress } from "../../model/run/progress.ts";
 import type { Target } from "../../model/target/target.ts";
 import type { Backends } from "../../service/backend.ts";
+import type { Against } from "./against/against.ts";
 import type { Choices } from "./measured-operation.ts";
 import type { Volume } from "./report/storage-report.ts";
 import type { Load } from "./schedule.ts";
@@ -15,6 +16,8 @@ export interface BenchOptions {
   readonly expired: number | null;
   readonly choices: Choices;
   readonly thresholds: readonly Threshold[];
+  /** With `--against`: the merge base, which the bench measures beside its only target. */
+  readonly against?: Against | undefined;
   /** How late requests may start, at p99. If null, the limit depends on the measured latencies. */
   readonly lateMicrosMax: number | null;
   readonly backends?: Partial<Backends>;
@@ -33,7 +36,7 @@ export interface BenchOptions {
 /** The options that start a target and send its load. */
 export type LoadOptions = Pick<
   BenchOptions,
-  "load" | "choices" | "thresholds" | "backends" | "timeoutMs" | "directory" | "signal" | "progress"
+  "load" | "choices" | "thresholds" | "against" | "backends" | "timeoutMs" | "directory" | "signal" | "progress"
 >;
 
 /** A target with this many seconds of requests in flight is far behind. More requests would only fill the memory. */

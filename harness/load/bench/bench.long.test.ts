@@ -182,7 +182,7 @@ test("without a baseline, first use is compared with replay, and the report says
   expect(report.targets[0]?.comparedWith).toBe("replay");
   expect(classIn(report, "baseline").left).toContain("compares first uses with replays");
   expect(classIn(report, "first-use").figures[0]?.difference).not.toBeNull();
-  expect(benchTerminal(report, false)).toContain("baseline is not measured: tested has no `baseline`");
+  expect(benchTerminal(report, false)).toContain("baseline is not measured: without a key, the request got 400");
 });
 
 test("a target whose slow request is not slow is reported before the load", async () => {

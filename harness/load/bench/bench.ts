@@ -10,7 +10,7 @@
  */
 
 import { join } from "node:path";
-import { Failure, messageOf } from "../../core/fail.ts";
+import { asFailure, Failure, messageOf } from "../../core/fail.ts";
 import { readHistory } from "../../history/read-history.ts";
 import type { Ending } from "../../model/run/event.ts";
 import type { Invariant } from "../../model/run/invariant.ts";
@@ -25,6 +25,7 @@ import { Sender } from "../sender/sender.ts";
 import { type BenchOptions, inFlightMaxOf, type LoadOptions } from "./bench-options.ts";
 import { finishedReport, judgedBy, type MeasuredTarget } from "./finished-report.ts";
 import { generate } from "./generator.ts";
+import { ignoresKey } from "./hidden-duplicates.ts";
 import { withKeyHolders } from "./key-holders.ts";
 import { measuredOperationOf } from "./measured-operation.ts";
 import type { BenchReport } from "./report/bench-report.ts";
@@ -33,6 +34,8 @@ import { scheduleOf } from "./schedule.ts";
 import { TargetBench } from "./target-bench.ts";
 
 const PROGRESS_MS = 2_000;
+/** The statuses of a service that does not have a route. */
+const NO_ROUTE = [404, 405];
 
 /** Throws a `Failure` if the bench ends before the load begins. Later errors are recorded in the histories. */
 export async function bench(
@@ -40,7 +43,7 @@ export async function bench(
   invariants: readonly Invariant[],
   options: BenchOptions,
 ): Promise<BenchReport> {
-  const { signal } = options;
+  const { signal, against } = options;
   const operations = targets.map((target) => measuredOperationOf(target, options.choices));
   checkNames(targets);
   const { rate, durationMs: givenMs } = options.load;
@@ -57,13 +60,17 @@ export async function bench(
   const benches: TargetBench[] = [];
   let loaded: Loaded | null = null;
   try {
-    for (const operation of operations) {
-      benches.push(await TargetBench.open(operation, operations.length > 1, now, options));
-    }
-    for (const one of benches) {
-      await unlessOverdue(one.measureSingles(options), signal);
-      signal.throwIfAborted();
-    }
+    const openAll = async (): Promise<void> => {
+      for (const operation of operations)
+        benches.push(await TargetBench.open(operation, operations.length > 1, now, options));
+      for (const one of benches) {
+        await unlessOverdue(one.measureSingles(options), signal);
+        signal.throwIfAborted();
+      }
+    };
+    await (against?.openBranch(openAll) ?? openAll());
+    const base = await against?.openBase((target) => openBase(target, now, options));
+    if (base) benches.push(base);
     loaded = await underLoad(benches, senderTo(benches, options), options);
     // Measures the targets one after another, because one target's cleanup slows down every database on this machine.
     for (const one of lossIn(benches) === null && !signal.aborted ? benches : []) {
@@ -107,10 +114,26 @@ export async function bench(
       history,
       check: options.checkCommand(history),
     };
-    measured.push({ operation, measurements, exactCosts, priced, storage, cleanup, caveats, judged });
+    const found = { operation, measurements, exactCosts, priced, storage, cleanup, caveats, judged };
+    measured.push({ ...found, ignoresKey: ignoresKey(judgement, operation.target) });
   }
   const durationMs = Math.round(now() / 1000);
   return finishedReport([{ ...loaded, targets: measured }], { ...options, startedAt, durationMs });
+}
+
+/** Returns null if the base does not have the operation. */
+async function openBase(target: Target, now: () => number, options: BenchOptions): Promise<TargetBench | null> {
+  const base = await TargetBench.open(measuredOperationOf(target, options.choices), true, now, options);
+  try {
+    await unlessOverdue(base.measureSingles(options), options.signal);
+    options.signal.throwIfAborted();
+    return base;
+  } catch (error) {
+    await base[Symbol.asyncDispose]();
+    const { refusal, isOfSetup } = asFailure(error);
+    if (!isOfSetup && NO_ROUTE.includes(refusal?.status ?? 0)) return null;
+    throw error;
+  }
 }
 
 export function checkNames(targets: readonly Target[]): void {

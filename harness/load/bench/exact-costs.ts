@@ -25,6 +25,8 @@ const HOLDING_SHARE = 0.4;
 
 export interface ExactCosts {
   readonly costs: ReadonlyMap<BenchClass, Costs>;
+  /** The costs as the store proxy saw them. Absent if no request passed it. */
+  readonly traced?: ReadonlyMap<BenchClass, Costs>;
   /** What was not counted, and why; null if nothing is missing. */
   readonly note: string | null;
 }

@@ -2,6 +2,8 @@
 
 import type { Judgement } from "../../model/judging/judgement.ts";
 import { machineFacts } from "../machine-facts.ts";
+import type { BaseOutcome } from "./against/against.ts";
+import { type Compared, comparedTargets } from "./against/compared-targets.ts";
 import type { BenchOptions } from "./bench-options.ts";
 import { benchTimelineOf } from "./bench-timeline.ts";
 import { busyCaveats } from "./caveats/busy-machine.ts";
@@ -29,6 +31,8 @@ export interface MeasuredTarget {
   readonly measurements: Measurements;
   readonly exactCosts: ExactCosts;
   readonly caveats: readonly string[];
+  /** True if a repeat with the same key runs again. */
+  readonly ignoresKey: boolean;
   readonly priced: Priced;
   readonly storage: MeasuredStorage;
   /** The measurement of the cleanup of expired keys. Null without `--expired`. */
@@ -42,6 +46,8 @@ export interface MeasuredTarget {
 /** Targets that were under load together. */
 export interface MeasuredLoad extends Loaded {
   readonly targets: readonly MeasuredTarget[];
+  /** With `--against`: why the base was not measured, although it has this route with a key. */
+  readonly baseGap?: string | undefined;
 }
 
 interface ReportOptions extends BenchOptions {
@@ -52,11 +58,15 @@ interface ReportOptions extends BenchOptions {
 export function finishedReport(loads: readonly MeasuredLoad[], options: ReportOptions): BenchReport {
   const { load, volume, version, command, startedAt, durationMs } = options;
   const lateMicrosMax = options.lateMicrosMax ?? TAIL_MICROS;
-  const parts = loads.map((one) => partOf(one, options, loads.length > 1));
+  const outcome = options.against?.outcome();
+  const parts = loads.map((one) => partOf(one, options, loads.length > 1, outcome));
+  const compared = parts.flatMap((one) => one.compared ?? []);
+  const against = againstOf(compared, options, outcome);
   const [targets, thresholds] = [parts.flatMap((one) => one.targets), parts.flatMap((one) => one.thresholds)];
-  const warnings = parts.flatMap((one) => one.warnings);
+  const warnings = [...new Set(compared.flatMap(({ gaps }) => gaps)), ...parts.flatMap((one) => one.warnings)];
   const { started, notStarted, mostInFlight, lateness } = loads.map((one) => one.generated).reduce(joinedGenerated);
-  const { result, reasons } = resultOf(targets, thresholds, warnings, lateMicrosMax);
+  const counting = against ? compared.flatMap((one) => one.counting) : targets;
+  const { result, reasons } = resultOf(counting, thresholds, warnings, lateMicrosMax, against?.result === "missed");
   return {
     format: 1,
     result,
@@ -86,6 +96,24 @@ export function finishedReport(loads: readonly MeasuredLoad[], options: ReportOp
     volume,
     targets,
     thresholds,
+    ...(against && { against }),
+  };
+}
+
+function againstOf(
+  compared: readonly Compared[],
+  { against }: ReportOptions,
+  outcome?: BaseOutcome,
+): BenchReport["against"] {
+  if (against === undefined) return undefined;
+  const found = compared.flatMap(({ results, gaps }) =>
+    gaps.length > 0 ? "unknown" : results.map(({ result }) => result),
+  );
+  return {
+    ref: against.ref,
+    base: against.commit,
+    result: (["missed", "unknown", "met"] as const).find((one) => found.includes(one)) ?? "none",
+    notes: [...new Set([...compared.flatMap(({ notes }) => notes), ...(outcome?.notes ?? [])])],
   };
 }
 
@@ -101,20 +129,35 @@ function caveatsOf(loads: readonly MeasuredLoad[]): string[] {
 }
 
 /** `isOneOfMany`: each route has a load of its own, so messages name their route. */
-function partOf(loaded: MeasuredLoad, options: ReportOptions, isOneOfMany: boolean) {
-  const { generated, load } = loaded;
-  const targets = loaded.targets.map((one, at) => targetReportOf(one, loaded, at, options.volume));
-  const late = whyLate(generated.lateness, targets, options.lateMicrosMax);
+function partOf(loaded: MeasuredLoad, options: ReportOptions, isOneOfMany: boolean, outcome?: BaseOutcome) {
+  const [{ generated, load, blocks, baseGap }, { against }] = [loaded, options];
+  const entries = loaded.targets.map((one, at) => ({
+    ...one,
+    report: targetReportOf(one, loaded, at, options.volume),
+  }));
+  const targets = entries.map(({ report }) => report);
+  const isOnlyCompared = against !== undefined && options.thresholds.length === 0;
+  const late = whyLate(generated.lateness, targets, options.lateMicrosMax, isOnlyCompared);
   const named = (text: string, route = ""): string => (isOneOfMany ? `${route}: ${text}` : text);
   const warnings = loadWarnings(generated, load, late).map((text) => named(text, targets[0]?.operation));
   const thresholds = options.thresholds.flatMap((threshold) => {
     const isSound = warnings.length === 0 && !isTooLateFor(threshold, generated.lateness, options.lateMicrosMax);
-    return targets.map((target) => {
+    return (against ? targets.slice(0, 1) : targets).map((target) => {
       const judged = judgeThreshold(threshold, target, isSound);
       return { ...judged, reason: named(judged.reason, target.operation) };
     });
   });
-  return { targets, thresholds, warnings, isLate: late !== null };
+  const compared =
+    against &&
+    outcome &&
+    comparedTargets({ entries, blocks, isSound: warnings.length === 0, baseGap }, against, outcome);
+  return {
+    targets,
+    thresholds: [...(compared?.results ?? []), ...thresholds],
+    warnings,
+    compared,
+    isLate: late !== null,
+  };
 }
 
 function targetReportOf(measured: MeasuredTarget, loaded: Loaded, at: number, volume: Volume): BenchTarget {

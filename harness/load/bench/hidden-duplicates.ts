@@ -1,5 +1,6 @@
 /** Detects possible duplicates of a target without `effects`. There, only the response shows a replay. */
 import { counted } from "../../core/counted.ts";
+import type { Judgement } from "../../model/judging/judgement.ts";
 import type { RunHistory } from "../../model/run/history.ts";
 import { sameSteadyBody } from "../../model/run/response-values.ts";
 import { blindAdvice, needsEffects } from "../../model/target/responses-only.ts";
@@ -13,18 +14,33 @@ export function unreadEffects(target: Target): readonly string[] {
 }
 
 /** Returns one sentence if some replays got a different body, and otherwise none. */
-export function hiddenDuplicates({ scenarios }: RunHistory, { file, remote, contract }: Target): readonly string[] {
+export function hiddenDuplicates(history: RunHistory, target: Target): readonly string[] {
+  const { file, remote } = target;
   if (!remote?.isDirect || file.effects !== undefined) return [];
-  const { length } = scenarios
-    .flatMap(({ operations }) => operations)
-    .filter(({ attempts }) => {
-      const [first, ...later] = attempts.flatMap(({ outcome }) =>
-        outcome.kind === "responded" && outcome.status < 400 ? outcome.body : [],
-      );
-      return first !== undefined && later.some((body) => !sameSteadyBody(body, first, contract.replay.volatile));
-    });
+  const length = repeatsIn(history, target).changed;
   const fix = remote.list ? "write ${operation} into --body" : "add --effects 'GET <the list of the objects>'";
   return length === 0
     ? []
     : [`the replays of ${counted(length, "key")} got another body than at first, so they may have run again: ${fix}`];
+}
+
+/** Whether most repeats have run again, as they do in a service without keys. A race affects only a few. */
+export function ignoresKey({ history, invariants }: Judgement, target: Target): boolean {
+  const { all, changed } = repeatsIn(history, target);
+  const twice = invariants.find(({ invariant }) => invariant.id === "at-most-one-effect")?.violations.length ?? 0;
+  return (target.file.effects === undefined ? changed : twice) > all / 2;
+}
+
+/** Counts the operations with several successes, and those among them whose bodies differ. */
+function repeatsIn({ scenarios }: RunHistory, { contract }: Target): { all: number; changed: number } {
+  const repeated = scenarios
+    .flatMap(({ operations }) => operations)
+    .map(({ attempts }) =>
+      attempts.flatMap(({ outcome }) => (outcome.kind === "responded" && outcome.status < 400 ? outcome.body : [])),
+    )
+    .filter(({ length }) => length > 1);
+  const changed = repeated.filter(
+    ([first, ...later]) => first && later.some((body) => !sameSteadyBody(body, first, contract.replay.volatile)),
+  );
+  return { all: repeated.length, changed: changed.length };
 }

@@ -4,6 +4,7 @@
  */
 import type { Generated } from "./generator.ts";
 import type { BenchTarget } from "./report/bench-report.ts";
+import { medianOf } from "./report/key-cost.ts";
 import type { Threshold } from "./threshold.ts";
 
 /** The allowed lateness, as a share of the measured value. */
@@ -16,11 +17,16 @@ type Lateness = Generated["lateness"];
 
 /**
  * Describes how late the requests were and what is allowed. Returns null if they were on time. `given` is the value of
- * `--lateness`.
+ * `--lateness`. A comparison with the base measures in shares of a first use, so only that must be large enough.
  */
-export function whyLate(lateness: Lateness, targets: readonly BenchTarget[], given: number | null): string | null {
+export function whyLate(
+  lateness: Lateness,
+  targets: readonly BenchTarget[],
+  given: number | null,
+  isOnlyCompared = false,
+): string | null {
   if (given !== null) return lateness.p99 > given ? tailText(lateness.p99, given) : null;
-  const effect = Math.min(...targets.flatMap(effectsOf));
+  const effect = Math.min(...targets.flatMap(isOnlyCompared ? firstUseOf : effectsOf));
   const allowed = Math.max(USUAL_MICROS, SHARE_MAX * effect);
   if (lateness.p50 <= allowed) return null;
   return `half of the requests started more than ${millis(lateness.p50)} late, which is too much to measure ${millis(effect)}`;
@@ -46,6 +52,10 @@ function effectsOf({ classes, comparedWith }: BenchTarget): readonly number[] {
     // For a difference near zero, uses half the width of its confidence interval instead.
     return Math.max(Math.abs(value), (high - low) / 2);
   });
+}
+
+function firstUseOf(target: BenchTarget): number {
+  return medianOf(target, "first-use")?.absolute.value ?? Infinity;
 }
 
 function millis(micros: number): string {

@@ -1,7 +1,9 @@
 /** Decides when a bench without `--duration` has enough samples. */
 import { randomOf } from "../../core/random.ts";
-import type { BenchClass } from "./report/bench-class.ts";
-import type { Estimate } from "./report/bench-report.ts";
+import type { GrowthLimits } from "./against/growth-limit.ts";
+import { latencyGrowthOf, latencyResult } from "./against/latency-growth.ts";
+import { type BenchClass, MAIN_CLASSES } from "./report/bench-class.ts";
+import { type Estimate, SAMPLES_MIN } from "./report/bench-report.ts";
 import { compare } from "./statistics.ts";
 import type { Subject } from "./subject.ts";
 
@@ -26,6 +28,20 @@ export function lackOf({ operation, measurements }: Subject, blocks: number): nu
   if (operation.comparedWith !== "baseline" || difference === null) return Math.max(...lacks);
   const allowed = Math.max(SHARE.ofDifference * Math.abs(difference.value), NEGLIGIBLE_SHARE * absolute.value);
   return Math.max(...lacks, lackAt(difference, allowed));
+}
+
+/** Like `lackOf`, for the branch and its base. The samples double, so that the bench looks only a few times. */
+export function lackOfGrowth([branch, base]: readonly Subject[], { all }: GrowthLimits, blocks: number): number {
+  const found = branch && base && latencyGrowthOf(branch.measurements, base.measurements, blocks);
+  return found && all.some((limit) => limit.figure === "p50" && latencyResult(limit, found) === "unknown") ? 2 : 0;
+}
+
+/** How many more samples each class needs for a p99. A class without any sample would get none from more requests. */
+export function missingForTail(subjects: readonly Subject[]): number {
+  const counts = subjects.flatMap(({ measurements }) =>
+    MAIN_CLASSES.map((name) => measurements.get(name)?.values.length || Infinity),
+  );
+  return Math.max(0, SAMPLES_MIN.p99 - Math.min(...counts));
 }
 
 /**

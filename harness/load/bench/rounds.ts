@@ -1,7 +1,7 @@
 /**
  * Sends load to all measured operations or routes (subjects) together. Without `--rate`, it measures their capacity and
- * stays well below it. Without `--duration`, it adds rounds until the confidence intervals are narrow enough, or the
- * time is over.
+ * stays well below it. Without `--duration`, it adds rounds until the confidence intervals are narrow enough and each
+ * class has a p99, or the time is over.
  */
 
 import type { Micros } from "../../model/target/operation.ts";
@@ -9,7 +9,7 @@ import { watchOtherWork } from "../other-work.ts";
 import type { LoadOptions } from "./bench-options.ts";
 import { capacityOf, type MeasuredCapacity } from "./capacity.ts";
 import type { Generated } from "./generator.ts";
-import { lackOf } from "./precision.ts";
+import { lackOf, lackOfGrowth, missingForTail } from "./precision.ts";
 import { BLOCKS_MIN, blocksIn, type Load, type ScheduledRequest, scheduleOf, WARM_UP_SHARE } from "./schedule.ts";
 import { exactly, isNew, type Subject } from "./subject.ts";
 
@@ -22,6 +22,8 @@ const SAMPLES = { least: 2 * BLOCKS_MIN, first: 100 };
 const FIRST_ROUND_MS = 5_000;
 /** The time limit for all rounds, including the users and setups that they need. */
 export const ROUNDS_MS = 20_000;
+/** The same limit while the samples of a p99 are within reach, or a comparison with the base is not decided. */
+const LONG_ROUNDS_MS = 120_000;
 /** With thresholds, the duration is fixed. A bench that stopped at a favourable moment would meet them too often. */
 export const WITH_THRESHOLDS_MS = 60_000;
 
@@ -54,7 +56,7 @@ export async function underLoad(subjects: readonly Subject[], send: SendRound, o
   const rate = wanted.rate ?? rateFor(subjects, capacities, durationMs);
   const rounds = new Rounds(subjects, send, { ...wanted, rate });
   const otherWork = watchOtherWork();
-  const loaded = await (durationMs === null ? rounds.untilPrecise(signal) : rounds.add(durationMs));
+  const loaded = await (durationMs === null ? rounds.untilPrecise(options) : rounds.add(durationMs));
   return { ...loaded, capacities, otherWork: otherWork() };
 }
 
@@ -93,20 +95,28 @@ class Rounds {
     this.#load = load;
   }
 
-  async untilPrecise(signal: AbortSignal): Promise<Sent> {
+  async untilPrecise({ signal, against }: LoadOptions): Promise<Sent> {
     const from = performance.now();
     const sampleMs = (classesOf(this.#subjects).length * 1000) / this.#load.rate;
     const first = Math.max(SAMPLES.least, Math.min(SAMPLES.first, FIRST_ROUND_MS / sampleMs));
     let samples = await this.#prepare(first, ROUNDS_MS / 2);
     let sent = await this.add(Math.ceil(samples * sampleMs));
     while (!this.#isCut && !signal.aborted) {
-      const lack = Math.max(...this.#subjects.map((one) => lackOf(one, sent.blocks)));
       const spentMs = performance.now() - from;
-      const affordable = (samples * (ROUNDS_MS - spentMs)) / spentMs;
-      if (lack <= 1 || affordable < SAMPLES.least) break;
+      const affordable = (withinMs: number): number => (samples * (withinMs - spentMs)) / spentMs;
       // Adds 20 %, because an estimate from few samples is often too low, and each extra round needs a warm-up.
-      const wanted = Math.max(SAMPLES.least, Math.min(affordable, samples * (1.2 * lack - 1)));
-      const more = await this.#prepare(wanted, ROUNDS_MS - spentMs);
+      const toMake = (lack: number, withinMs: number): number =>
+        lack <= 1 || affordable(withinMs) < SAMPLES.least
+          ? 0
+          : Math.min(affordable(withinMs), samples * (1.2 * lack - 1));
+      const forTail = missingForTail(this.#subjects);
+      const wanted = Math.max(
+        toMake(Math.max(...this.#subjects.map((one) => lackOf(one, sent.blocks))), ROUNDS_MS),
+        against ? toMake(lackOfGrowth(this.#subjects, against.limits, sent.blocks), LONG_ROUNDS_MS) : 0,
+        forTail > 0 && forTail <= affordable(LONG_ROUNDS_MS) ? forTail + SAMPLES.least : 0,
+      );
+      if (wanted === 0) break;
+      const more = await this.#prepare(Math.max(SAMPLES.least, wanted), LONG_ROUNDS_MS - spentMs);
       sent = await this.add(Math.ceil(more * sampleMs));
       samples += more;
     }

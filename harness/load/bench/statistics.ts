@@ -74,6 +74,27 @@ export function compare(
   });
 }
 
+/** The sum of the medians of some samples, each with its sign. No sample may be empty. */
+export function contrastOf(
+  terms: readonly { readonly sample: Sample; readonly sign: 1 | -1 }[],
+  { blocks, random, resamples = RESAMPLES }: BootstrapOptions,
+): Estimate {
+  const all = terms.map(({ sample, sign }) => ({ sorted: ordered(sample), sign }));
+  const weights = new Int32Array(blocks).fill(1);
+  const contrast = (): number =>
+    all.reduce(
+      (sum, { sorted, sign }) => sum + sign * (weightedQuantiles(sorted, weights, [0.5])?.[0] ?? Number.NaN),
+      0,
+    );
+  const value = contrast();
+  const draws = Array.from({ length: resamples }, () => {
+    drawBlocks(weights, random);
+    return contrast();
+  });
+  const stretch = Math.max(...terms.map(({ sample }) => stretchFor(sample)));
+  return stretched(estimate(value, draws.filter(Number.isFinite)), stretch);
+}
+
 /** Values in ascending order, each with its block. */
 interface Ordered {
   readonly values: Float64Array;

@@ -217,8 +217,12 @@ export class TargetBench implements Subject, AsyncDisposable {
     const log = new StatementLog(counted.proxy);
     const tracer = await Tracer.listen(log, stage.signal);
     loadTarget.traffic.turnTo(replicas.counted);
-    this.exactCosts = await exactCostsOf(loadTarget, operation, sender, log);
-    ({ priced: this.priced, bodyBytes: this.#bodyBytes } = await priceOperation(loadTarget, tracer, sender));
+    const metered = await exactCostsOf(loadTarget, operation, sender, log);
+    const { priced, traced, bodyBytes } = await priceOperation(loadTarget, tracer, sender);
+    // The proxy also counts the statements of a store that has no counters.
+    this.exactCosts = metered.costs.size > 0 ? { ...metered, traced } : { costs: traced, traced, note: null };
+    this.priced = priced;
+    this.#bodyBytes = bodyBytes;
     loadTarget.traffic.turnTo(replicas.underLoad);
   }
 

@@ -48,11 +48,18 @@ function inFlightOfSlowMoments({ rate }: Load): number {
  * verdict name only the target.
  */
 export function targetWarnings(measured: BenchTarget, name: string): string[] {
-  const { target, verdict, reasons, againHoldsZero, classes } = measured;
+  const { target, verdict, reasons } = measured;
+  const ofVerdict = verdict === "pass" ? [] : reasons.length === 0 ? ["nothing was judged"] : reasons;
+  return [
+    ...ofVerdict.map((reason) => `${target}: ${reason}`),
+    ...measurementWarnings(measured).map((warning) => `${name}: ${warning}`),
+  ];
+}
+
+export function measurementWarnings({ againHoldsZero, classes }: BenchTarget): string[] {
   const samples = classes.reduce((sum, one) => sum + one.samples, 0);
   const unanswered = classes.reduce((sum, one) => sum + one.unanswered - (one.timedOut ?? 0), 0);
   const warnings: string[] = [];
-  const ofVerdict = verdict === "pass" ? [] : reasons.length === 0 ? ["nothing was judged"] : reasons;
   if (againHoldsZero === false) {
     warnings.push(
       "A/A found a difference at p50 between equal requests, so the other differences cannot be trusted: run the bench again, for longer",
@@ -61,10 +68,7 @@ export function targetWarnings(measured: BenchTarget, name: string): string[] {
   if (unanswered > samples * UNANSWERED_SHARE_MAX) {
     warnings.push(`${unanswered} of ${samples} requests got no response, without a fault; one in a hundred is allowed`);
   }
-  return [
-    ...ofVerdict.map((reason) => `${target}: ${reason}`),
-    ...[...warnings, ...classes.flatMap(classWarnings)].map((warning) => `${name}: ${warning}`),
-  ];
+  return [...warnings, ...classes.flatMap(classWarnings)];
 }
 
 function classWarnings(report: ClassReport): string[] {

@@ -15,6 +15,10 @@ const side = z.strictObject({
   values,
   /** The values of each operation in a mix. */
   byOperation: z.record(z.string(), values).optional(),
+  /** How far the noise reaches below and above each value, as shares of it. Absent if it was not recorded. */
+  spread: z.record(z.enum(COMPARED), z.strictObject({ low: z.number(), high: z.number() })).optional(),
+  /** The CPU share of processes that the load did not start. Absent if it was not recorded. */
+  otherWork: z.number().optional(),
   /** The test conditions that affect the figures, as text, such as the number of connections. */
   conditions: z.record(z.string(), z.string()),
   /** The offered traffic of the whole load. Null if the service's speed decided it, as in a search or a closed loop. */

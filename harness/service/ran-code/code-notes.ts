@@ -34,8 +34,8 @@ export const CODE_NOTES = "IDEMPROOF_CODE_NOTES";
 const ROLES: readonly Role[] = ["replica", "worker", "step"];
 const NODE_HOOK = "loaded-files.cjs";
 
-/** The replicas and workers that this process has started, and that still run. */
-const running = new Map<number, StartCommand>();
+/** The replicas and workers that this process has started, and that still run, with the folder of their notes. */
+const running = new Map<number, { readonly command: StartCommand; readonly folder: string }>();
 
 /** Puts the hooks into an empty folder. */
 export async function prepareCodeNotes(folder: string): Promise<void> {
@@ -44,18 +44,19 @@ export async function prepareCodeNotes(folder: string): Promise<void> {
   await copyPythonHook(join(import.meta.dirname, "idemproof_loaded"), folder);
 }
 
-/** Returns the notes since the previous call. */
-export function takeCodeNotes(folder: string): readonly RanCode[] {
+export function clearCodeNotes(folder: string): void {
+  for (const name of readdirSync(join(folder, "notes"))) rmSync(join(folder, "notes", name));
+}
+
+export function readCodeNotes(folder: string): readonly RanCode[] {
   const linesOf = (name: string) => [...new Set(fileText(join(folder, "notes", name)).split("\n"))].filter(Boolean);
-  const ran = ROLES.map((role) => ({
+  return ROLES.map((role) => ({
     role,
     loaded: linesOf(`${role}.loaded`).filter((line) => line.startsWith("/")),
     hooked: linesOf(`${role}.loaded`).map(Number).filter(Boolean),
     processes: linesOf(`${role}.processes`).map((line): ProcessFacts => JSON.parse(line)),
     images: linesOf(`${role}.images`).map((line): NotedImage => JSON.parse(line)),
   }));
-  for (const name of readdirSync(join(folder, "notes"))) rmSync(join(folder, "notes", name));
-  return ran;
 }
 
 /** Adds the hooks to a command of the service. They come first, so that they see what the user preloads. */
@@ -72,26 +73,26 @@ export function withCodeHooks(command: StartCommand): StartCommand {
 
 /** Makes `noteProcesses` look at a replica or a worker for as long as it runs. */
 export function watchProcess({ pid, exited }: { pid: number; exited: Promise<unknown> }, command: StartCommand): void {
-  if (process.env[CODE_NOTES] === undefined || command.sender === undefined) return;
-  running.set(pid, command);
+  const folder = process.env[CODE_NOTES];
+  if (folder === undefined || command.sender === undefined) return;
+  running.set(pid, { command, folder });
   void exited.then(() => running.delete(pid));
 }
 
 /** Call this when a replica is ready, and before the processes end. */
 export function noteProcesses(): void {
-  for (const [pid, command] of running) {
+  for (const [pid, { command, folder }] of running) {
     const classes = command.env["CLASSPATH"]?.split(delimiter) ?? [];
     for (const facts of processesOf(pid, command.directory))
-      append(`${roleOf(command)}.processes`, { ...facts, args: [...facts.args, ...classes] });
+      append(folder, `${roleOf(command)}.processes`, { ...facts, args: [...facts.args, ...classes] });
   }
 }
 
 export function noteImage(image: NotedImage): void {
-  append("replica.images", image);
+  append(process.env[CODE_NOTES], "replica.images", image);
 }
 
-function append(name: string, note: object): void {
-  const folder = process.env[CODE_NOTES];
+function append(folder: string | undefined, name: string, note: object): void {
   // Ignore a failure, which must not stop a cleanup. The proof then lacks this note.
   if (folder !== undefined)
     orElse(() => appendFileSync(join(folder, "notes", name), `${JSON.stringify(note)}\n`), undefined);

@@ -12,6 +12,7 @@ import { median } from "../../../core/median.ts";
 import { randomOf } from "../../../core/random.ts";
 import { mentions } from "../../../service/store-proxy/held-session.ts";
 import type { Costs } from "../../../service/stores/request-costs.ts";
+import type { BenchClass } from "../report/bench-class.ts";
 import { type KeyPrice, SAMPLES_MIN, type StoreWork } from "../report/bench-report.ts";
 import { compare } from "../statistics.ts";
 import { formsOf, type KeyPlace, type KeySample, keyPlacesOf, type RoleOf } from "./key-places.ts";
@@ -45,8 +46,18 @@ export function priceOf(all: readonly KeySample[], roleOf: RoleOf): Priced {
   return { price: { requests: split.length, places: namesOf(false), sharedPlaces: namesOf(true), key, rest }, places };
 }
 
+/** The cost of one request of each class. `bare` has the traces of requests without a key. */
+export function tracedCostsOf(samples: readonly KeySample[], bare: readonly Trace[]): ReadonlyMap<BenchClass, Costs> {
+  const traces: readonly (readonly [BenchClass, readonly Trace[]])[] = [
+    ["baseline", bare],
+    ["first-use", samples.map(({ first }) => first)],
+    ["replay", samples.map(({ replay }) => replay)],
+  ];
+  return new Map(traces.flatMap(([name, all]) => (all.length > 0 ? [[name, costsOf(all)] as const] : [])));
+}
+
 /** The cost of one of these requests, in the same units as a database's own counters. */
-export function costsOf(traces: readonly Trace[]): Costs {
+function costsOf(traces: readonly Trace[]): Costs {
   const works = (ofRedis: boolean) =>
     traces.map((trace) => workOf(trace, ({ statement }) => Boolean(statement.namesKeys), ofRedis));
   const [sql, redis] = [summaryOf(works(false)), summaryOf(works(true))];

@@ -6,19 +6,17 @@
 import type { TargetFile } from "../../../model/target/target.ts";
 import type { Sender } from "../../sender/sender.ts";
 import { type LoadTarget, sendAndRecord } from "../load-target.ts";
+import { sendSingle } from "../single-request.ts";
+import { exactly } from "../subject.ts";
 import { type KeySample, payloadOf, type RoleOf } from "./key-places.ts";
-import { type Priced, priceOf, TRACED } from "./key-price.ts";
-import type { Tracer } from "./tracer.ts";
+import { priceOf, TRACED, tracedCostsOf } from "./key-price.ts";
+import type { Trace, Tracer } from "./tracer.ts";
 
 /** The time limit for setups beyond the minimum number that the measurement needs. */
 const SETUPS_MS = 3_000;
 
 /** `bodyBytes` is the size of a response body. */
-export async function priceOperation(
-  target: LoadTarget,
-  tracer: Tracer,
-  sender: Sender,
-): Promise<{ readonly priced: Priced; readonly bodyBytes: number }> {
+export async function priceOperation(target: LoadTarget, tracer: Tracer, sender: Sender) {
   const { traffic, stage } = target;
   const samples: KeySample[] = [];
   let bodyBytes = 0;
@@ -37,7 +35,13 @@ export async function priceOperation(
     const key = attempt.key ?? "";
     if (first && replay) samples.push({ first, replay, key, payload: payloadOf(attempt.request.body, key) });
   }
-  return { priced: priceOf(samples, rolesIn(stage.target.file)), bodyBytes };
+  const bare: Trace[] = [];
+  const hasBaseline = target.measurements.has("baseline");
+  for (let left = hasBaseline ? await traffic.prepare("baseline", exactly(TRACED.least)) : 0; left > 0; left -= 1) {
+    const trace = await tracer.trace(async () => (await sendSingle(target, "baseline", sender)).stray === null);
+    if (trace) bare.push(trace);
+  }
+  return { priced: priceOf(samples, rolesIn(stage.target.file)), traced: tracedCostsOf(samples, bare), bodyBytes };
 }
 
 function rolesIn({ records, effects, totals }: TargetFile): RoleOf {

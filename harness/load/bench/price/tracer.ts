@@ -12,6 +12,8 @@ import { type StatementLog, type Transaction, touchesData } from "./statement-lo
 const IDLE_MS = 600;
 /** Tracing continues for this long, because many libraries store the response right after they have sent it. */
 const AFTER_RESPONSE_MS = 15;
+/** While a request still sends statements, tracing continues for up to this many further waits. */
+const WAITS_MAX = 20;
 
 /** The message for a target whose statements cannot be traced, because Idemproof did not start it. */
 export const NOT_STARTED = "statements are read only in a service that Idemproof starts with `start.command`";
@@ -44,8 +46,20 @@ export class Tracer {
     const known = transactions.length;
     if (!(await send())) return null;
     const respondedAt = performance.now();
-    await sleep(AFTER_RESPONSE_MS);
-    const [begun, idle] = [transactions.slice(known), this.#idle];
+    const idle = this.#idle;
+    const own = () => transactions.slice(known).filter((one) => !idle.has(beginningOf(one)));
+    for (let waits = 0; waits <= WAITS_MAX; waits += 1) {
+      const from = performance.now();
+      await sleep(AFTER_RESPONSE_MS);
+      // A statement that has no result yet ends where it began.
+      if (
+        own()
+          .flat()
+          .every((one) => one.until > one.from && one.until < from)
+      )
+        break;
+    }
+    const begun = transactions.slice(known);
     return {
       // A getter, because only later statements show whether a newly begun transaction belongs to a timer.
       get transactions() {

@@ -15,8 +15,19 @@ const LOWER_BOUND = "The added time is a lower bound: it leaves out the work ins
 /** Returns sentences, of which the first is the headline. */
 export function answerOf(report: BenchReport): readonly [string, ...string[]] {
   const trouble = troubleOf(report);
-  const [headline, ...others] = trouble === null ? figuresOf(report.targets) : ([`${trouble}.`] as const);
+  const figures = trouble === null ? figuresOf(report.targets) : ([`${trouble}.`] as const);
+  const [headline, ...others] =
+    report.against && report.result !== "fail" ? [againstText(report.against), ...figures] : figures;
   return [headline, ...(report.result === "fail" ? [] : (report.caveats ?? [])), ...others];
+}
+
+function againstText({ ref, result }: NonNullable<BenchReport["against"]>): string {
+  return {
+    met: `The cost of a key is within its limits, compared with ${ref}.`,
+    missed: `A key costs more than on ${ref}.`,
+    unknown: `It is not decided whether a key costs more than on ${ref}.`,
+    none: `No route had a key on ${ref}, so the cost is only reported.`,
+  }[result];
 }
 
 /** Summarises the measurements in sentences. With several targets or routes, each value is a range. */
@@ -91,7 +102,7 @@ function range(values: readonly number[], textOf: (value: number) => string): st
 
 function troubleOf(report: BenchReport): string | null {
   const { result, targets, generator, load, thresholds } = report;
-  const broken = targets.find(({ violations }) => violations.length > 0);
+  const broken = targets.find(({ violations }) => result === "fail" && violations.length > 0);
   if (broken !== undefined) return violationHeadline(broken, new Set(targets.map(({ target }) => target)).size > 1);
   if (generator.isLate ?? generator.lateMicros.p99 > generator.lateMicrosMax) {
     return `Inconclusive: the load generator fell behind at ${rateText(load.rate)} requests/s`;

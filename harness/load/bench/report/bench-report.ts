@@ -238,6 +238,17 @@ export const benchSchema = z.strictObject({
   volume: volumeSchema,
   targets: z.array(benchTarget),
   thresholds: z.array(threshold),
+  /** Set only with `--against`. Each entry of the branch is then followed by that of the base, if it was measured. */
+  against: z
+    .strictObject({
+      ref: z.string(),
+      /** The commit of the merge base. */
+      base: z.string(),
+      /** The result of all limits of growth, which `thresholds` lists. `none`: no route had a key on the base. */
+      result: z.enum(["met", "missed", "unknown", "none"]),
+      notes: z.array(z.string()),
+    })
+    .optional(),
 });
 
 export type BenchReport = z.output<typeof benchSchema>;

@@ -121,6 +121,7 @@ export function notesOf(report: BenchReport, isBrief = false): string[] {
   const { targets, generator } = report;
   const { lateMicros, lateMicrosMax, isLate } = generator;
   return [
+    ...(report.against?.notes ?? []),
     ...new Set(targets.flatMap((target) => unseenAt(target, nameOf(target, targets)))),
     ...new Set(isBrief ? [] : targets.flatMap(unsentAt)),
     ...targets.flatMap(({ notes = [], spent }) => [...notes, ...(spent ? spentTexts(spent, "bench.json") : [])]),

@@ -1,5 +1,6 @@
 /** Tells the user how long a bench must run to get enough samples for a p99. */
 import { countOf } from "../../report/load-words.ts";
+import { MAIN_CLASSES } from "./bench-class.ts";
 import { type BenchReport, SAMPLES_MIN } from "./bench-report.ts";
 
 /** Suggests 20 % more samples than the minimum, because their number varies between runs. */
@@ -8,7 +9,7 @@ const MARGIN = 1.2;
 /** Returns one sentence of advice, or none if there are enough samples. */
 export function tailAdvice({ targets, load, generator }: BenchReport): readonly string[] {
   const measured = targets.flatMap(({ classes }) => classes).filter(({ samples }) => samples > 0);
-  const main = measured.filter((one) => ["baseline", "first-use", "replay"].includes(one.class));
+  const main = measured.filter((one) => MAIN_CLASSES.includes(one.class));
   const fewest = Math.min(...main.map(({ samples }) => samples));
   if (fewest >= SAMPLES_MIN.p99) return [];
   const factor = (MARGIN * SAMPLES_MIN.p99) / fewest;

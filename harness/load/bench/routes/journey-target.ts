@@ -8,9 +8,9 @@ import { shellWord } from "../../../core/shell-word.ts";
 import type { Target } from "../../../model/target/target.ts";
 import { endedProcessOf } from "../../../service/running-target.ts";
 import { Books } from "../../journeys/books.ts";
-import type { JourneyStep } from "../../journeys/journey.ts";
+import type { Journey, JourneyStep } from "../../journeys/journey.ts";
 import { type ReadyJourneys, readyJourneys } from "../../journeys/ready-journeys.ts";
-import type { Sums } from "../../journeys/sums.ts";
+import { isSame, type Sums } from "../../journeys/sums.ts";
 import { verdictOf } from "../../journeys/verdict.ts";
 import { gapOf } from "../../judging/findings.ts";
 import type { Sender } from "../../sender/sender.ts";
@@ -21,7 +21,7 @@ import { developmentCaveats } from "../caveats/development-server.ts";
 import type { MeasuredTarget } from "../finished-report.ts";
 import { keyStorageOf } from "../price/key-storage.ts";
 import { checkDurable } from "../target-bench.ts";
-import { chooseSteps } from "./chosen-steps.ts";
+import { chooseSteps, stepsLike } from "./chosen-steps.ts";
 import { surveyRoutes } from "./route-survey.ts";
 import { RouteTraffic } from "./route-traffic.ts";
 import { WaitingUsers } from "./waiting-users.ts";
@@ -32,6 +32,8 @@ type Judged = Pick<MeasuredTarget["judged"], "verdict" | "reasons" | "violations
 
 export class JourneyTarget implements AsyncDisposable {
   readonly routes: RouteTraffic[] = [];
+  /** The routes of the base that have a key, but do not work for a new user, with the reason. */
+  readonly unplayable = new Map<string, string>();
   readonly #ready: ReadyJourneys;
   readonly #runCommand: string;
   readonly #books = new Books();
@@ -42,15 +44,46 @@ export class JourneyTarget implements AsyncDisposable {
 
   /** `route`: the text of `--route`. */
   static async open(target: Target, route: string | undefined, sender: Sender, options: BenchOptions) {
+    const choose = (journeys: readonly Journey[]) => chooseSteps(journeys, route);
+    return JourneyTarget.#open(target, choose, options, (opened, chosen) =>
+      opened.#prepare(playableOf(chosen, opened.#ready), sender, options),
+    );
+  }
+
+  /** Opens the merge base with those routes of the branch that have a key there too. */
+  static async openBase(target: Target, branch: JourneyTarget, sender: Sender, options: BenchOptions) {
+    const ofBranch = branch.routes.map(({ survey }) => survey.step);
+    const choose = (journeys: readonly Journey[]) => stepsLike(journeys, ofBranch);
+    return JourneyTarget.#open(target, choose, options, (opened, chosen) => {
+      const { journeys, gaps, notes } = opened.#ready;
+      const playable = chosen.filter((step) => journeys.some(({ steps }) => steps.includes(step)));
+      for (const { route } of chosen.filter((step) => !playable.includes(step)))
+        opened.unplayable.set(route, [...gaps, ...notes][0] ?? "it does not work for a new user");
+      const isNew = (step: JourneyStep): boolean =>
+        opened.#ignoresKey(step) && !ofBranch.some((one) => one.route === step.route && branch.#ignoresKey(one));
+      return opened.#prepare(
+        playable.filter((step) => !isNew(step)),
+        sender,
+        options,
+      );
+    });
+  }
+
+  static async #open(
+    target: Target,
+    choose: (journeys: readonly Journey[]) => readonly JourneyStep[],
+    options: BenchOptions,
+    prepare: (opened: JourneyTarget, chosen: readonly JourneyStep[]) => Promise<void>,
+  ): Promise<JourneyTarget> {
     const chosen: JourneyStep[] = [];
     const ready = await readyJourneys(target, {
       ...options,
       usesLinks: false,
-      onRecorded: (journeys) => void chosen.push(...chooseSteps(journeys, route)),
+      onRecorded: (journeys) => void chosen.push(...choose(journeys)),
     });
     const opened = new JourneyTarget(ready, options.runCommand(target));
     try {
-      await opened.#prepare(playableOf(chosen, ready), sender, options);
+      await prepare(opened, chosen);
       return opened;
     } catch (error) {
       await ready[Symbol.asyncDispose]();
@@ -104,11 +137,18 @@ export class JourneyTarget implements AsyncDisposable {
         : { reason: `storage was not measured: ${this.loss}` };
     const check = this.#runCommand + (this.routes.length > 1 ? "" : ` --route ${shellWord(operation.name)}`);
     const judged = { ...this.#judged, attempts, history: "", check };
-    return { operation, measurements, exactCosts, priced, storage, cleanup: null, caveats: this.#caveats, judged };
+    const found = { operation, measurements, exactCosts, priced, storage, cleanup: null, judged };
+    return { ...found, caveats: this.#caveats, ignoresKey: this.#ignoresKey(step) };
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
     await this.#ready[Symbol.asyncDispose]();
+  }
+
+  /** Whether a repeat adds all effects of the first request again. */
+  #ignoresKey({ unit, repeat }: JourneyStep): boolean {
+    const counted = [...unit].filter(([site]) => this.#ready.roles.counts(site));
+    return counted.length > 0 && counted.every(([site, amount]) => isSame(repeat?.adds.get(site), amount));
   }
 
   async #prepare(steps: readonly JourneyStep[], sender: Sender, options: BenchOptions): Promise<void> {

@@ -4,6 +4,7 @@
  */
 import { join } from "node:path";
 import { Failure, messageOf } from "../../../core/fail.ts";
+import { grouped } from "../../../core/grouped.ts";
 import { emptyOf } from "../../../history/report-directory.ts";
 import type { Target } from "../../../model/target/target.ts";
 import { now } from "../../journeys/ready-journeys.ts";
@@ -25,14 +26,20 @@ export async function benchRoutes(
   options: BenchOptions,
 ): Promise<BenchReport> {
   checkNames(targets);
+  const { against } = options;
   const opened: JourneyTarget[] = [];
   const startedAt = new Date();
   using sender = new Sender(options.timeoutMs);
   try {
     await emptyOf(options.directory, REPORT_FILES);
+    const inFolder = (name: string) => ({ ...options, directory: join(options.directory, name) });
     for (const target of targets) {
-      const directory = join(options.directory, targets.length > 1 ? target.file.name : "");
-      opened.push(await JourneyTarget.open(target, route, sender, { ...options, directory }));
+      const open = () =>
+        JourneyTarget.open(target, route, sender, inFolder(targets.length > 1 ? target.file.name : ""));
+      const one = await (against?.openBranch(open) ?? open());
+      opened.push(one);
+      const base = await against?.openBase((old) => JourneyTarget.openBase(old, one, sender, inFolder(old.file.name)));
+      if (base) opened.push(base);
     }
     const loads = await measureAll(opened, options);
     return finishedReport(loads, { ...options, startedAt, durationMs: Date.now() - startedAt.getTime() });
@@ -49,9 +56,7 @@ interface Member {
 
 async function measureAll(targets: readonly JourneyTarget[], options: BenchOptions): Promise<readonly MeasuredLoad[]> {
   const { signal, progress } = options;
-  const groups = Array.from({ length: Math.max(...targets.map(({ routes }) => routes.length)) }, (_, at) =>
-    targets.flatMap((target) => target.routes.slice(at, at + 1).map((route): Member => ({ target, route }))),
-  );
+  const groups = options.against ? groupsByName(targets) : groupsByPlace(targets);
   const loads: (readonly [readonly Member[], Loaded])[] = [];
   const gaps: string[] = [];
   try {
@@ -74,9 +79,22 @@ async function measureAll(targets: readonly JourneyTarget[], options: BenchOptio
   for (const [members, loaded] of loads) {
     const own = [];
     for (const { target, route } of members) own.push(await target.measuredAt(route));
-    measured.push({ ...loaded, targets: own });
+    measured.push({ ...loaded, targets: own, baseGap: targets[1]?.unplayable.get(own[0]?.operation.name ?? "") });
   }
   return measured;
+}
+
+/** Different services may name their routes differently, so the first route of each is measured together, and so on. */
+function groupsByPlace(targets: readonly JourneyTarget[]): readonly (readonly Member[])[] {
+  return Array.from({ length: Math.max(...targets.map(({ routes }) => routes.length)) }, (_, at) =>
+    targets.flatMap((target) => target.routes.slice(at, at + 1).map((route) => ({ target, route }))),
+  );
+}
+
+/** Each route of the branch is measured with the same route of the base. */
+function groupsByName(targets: readonly JourneyTarget[]): readonly (readonly Member[])[] {
+  const members = targets.flatMap((target) => target.routes.map((route) => ({ target, route })));
+  return [...grouped(members, ({ route }) => route.operation.name).values()];
 }
 
 function senderTo(members: readonly Member[], { signal, progress }: BenchOptions): SendRound {

@@ -15,10 +15,9 @@ import { directTransport, type Transport } from "../../traffic/transport.ts";
 import type { BenchOptions } from "../bench-options.ts";
 import type { ExactCosts } from "../exact-costs.ts";
 import { type KeySample, payloadOf, type RoleOf } from "../price/key-places.ts";
-import { costsOf, type Priced, priceOf, TRACED } from "../price/key-price.ts";
+import { type Priced, priceOf, TRACED, tracedCostsOf } from "../price/key-price.ts";
 import { StatementLog } from "../price/statement-log.ts";
 import { NOT_STARTED, type Trace, Tracer } from "../price/tracer.ts";
-import type { BenchClass } from "../report/bench-class.ts";
 import { exactly } from "../subject.ts";
 import { isReplayed, withoutKey } from "./route-requests.ts";
 import { WaitingUsers } from "./waiting-users.ts";
@@ -107,13 +106,8 @@ class SurveyedRoute {
       const trace = await tracer.trace(send);
       if (trace) bare.push(trace);
     }
-    const traces: readonly (readonly [BenchClass, readonly Trace[]])[] = [
-      ["baseline", bare],
-      ["first-use", samples.map(({ first }) => first)],
-      ["replay", samples.map(({ replay }) => replay)],
-    ];
-    const costs = new Map(traces.flatMap(([name, all]) => (all.length > 0 ? [[name, costsOf(all)] as const] : [])));
-    return { priced: priceOf(samples, this.#roleOf), exactCosts: { costs, note: null } };
+    const costs = tracedCostsOf(samples, bare);
+    return { priced: priceOf(samples, this.#roleOf), exactCosts: { costs, traced: costs, note: null } };
   }
 
   async #sampleOf(user: User, tracer: Tracer): Promise<readonly KeySample[]> {
