@@ -38,7 +38,10 @@ test("a pull request whose key costs one more statement exits with 4", { timeout
   const files = { ".gitignore": "reports\n", "server.cjs": SERVER, "smoke.mjs": SMOKE, "target.yaml": TARGET };
   const directory = await temporaryFiles(files);
   for (const words of ["init -b main", "add -A", "commit -m base"])
-    execFileSync("git", `-c user.name=a -c user.email=a@example.com ${words}`.split(" "), { cwd: directory, stdio: "pipe" });
+    execFileSync("git", `-c user.name=a -c user.email=a@example.com ${words}`.split(" "), {
+      cwd: directory,
+      stdio: "pipe",
+    });
   const changed = SERVER.replace('once("fees", key)', '(key && (await pool.query("select 1")), $&)');
   writeFileSync(join(directory, "server.cjs"), changed.replace('add("tips")', 'once("tips", key)'));
   const words = "bench target.yaml --against main --rate 60 --duration 1s --json".split(" ");
@@ -50,6 +53,8 @@ test("a pull request whose key costs one more statement exits with 4", { timeout
     "met POST /dues: a new key costs 1, and 1 on the base",
   ]);
   expect(against?.notes).toEqual(["POST /tips had no key on the base, so its cost is only reported"]);
-  expect(readFileSync(join(directory, "reports/latest/bench/bench.html"), "utf8")).toContain("A key costs more than on main");
+  expect(readFileSync(join(directory, "reports/latest/bench/bench.html"), "utf8")).toContain(
+    "A key costs more than on main",
+  );
   expect(code).toBe(4);
 });

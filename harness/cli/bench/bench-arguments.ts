@@ -40,6 +40,9 @@ const EXPIRED_MAX = 10_000_000;
 const VOLUME_PER_DAY = 1_000_000;
 const RETENTION_DAYS = 1;
 
+/** The options of a bench without any flag. */
+export const BENCH_DEFAULTS = { pace: "exponential", timeout: TIMEOUT_MS } as const;
+
 export function addBenchOptions(command: Command): Command {
   const withLoad = command
     .option(
@@ -55,7 +58,7 @@ export function addBenchOptions(command: Command): Command {
     .addOption(
       new Option("--pace <gaps>", "the distribution of the time between requests")
         .choices(PACES)
-        .default("exponential"),
+        .default(BENCH_DEFAULTS.pace),
     )
     .option("--seed <number>", "the random seed, to repeat a run (default: a new one)", upTo(SEED_MAX, 0))
     .option("--operation <name>", "the operation to measure (default: the first)")

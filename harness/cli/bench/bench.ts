@@ -27,6 +27,7 @@ import { limitsOf } from "../../load/bench/against/growth-limit.ts";
 import { bench } from "../../load/bench/bench.ts";
 import type { BenchOptions } from "../../load/bench/bench-options.ts";
 import { benchMarkdown } from "../../load/bench/report/bench-markdown.ts";
+import type { BenchReport } from "../../load/bench/report/bench-report.ts";
 import { benchWithoutPass } from "../../load/bench/report/without-pass.ts";
 import { NoKeyedRoute } from "../../load/bench/routes/chosen-steps.ts";
 import type { Target } from "../../model/target/target.ts";
@@ -46,24 +47,42 @@ export function benchCommand(): Command {
 }
 
 async function benchOnce(paths: readonly string[], options: BenchArguments): Promise<number> {
-  const ref = options.against;
-  const { fixed: thresholds, growth: limits } = limitsOf(options.threshold ?? [], ref !== undefined);
+  const { against, threshold = [], json = false } = options;
+  // Reports a wrong threshold before any file is read.
+  limitsOf(threshold, against !== undefined);
   checkCombination(paths, options);
   const files: TargetParts[] = [];
   for (const path of paths.length > 0 ? paths : [undefined]) files.push(await partsAt(path, options));
+  if (options.dryRun) {
+    const targets = partsIn(files, options).map(({ target }) => target);
+    process.stdout.write(dryRunText("bench", targets[0]?.remote, remoteLoadOf(targets, options), json));
+    return exitCodeOf("pass");
+  }
+  const report = await benchOf(files, options, interruption(), (found, directory) =>
+    printBench(found, json, directory),
+  );
+  if (report === null) warn("no route has a key, so there is nothing to compare");
+  else await writeJobSummary(benchMarkdown(report));
+  return exitCodeOf(report?.result ?? "pass");
+}
+
+/** Runs a bench, and saves its reports. Returns null if `--against` finds no route with a key. */
+export async function benchOf(
+  files: readonly TargetParts[],
+  options: BenchArguments,
+  signal: AbortSignal,
+  show: (report: BenchReport, directory: string) => void,
+): Promise<BenchReport | null> {
+  const ref = options.against;
+  const { fixed: thresholds, growth: limits } = limitsOf(options.threshold ?? [], ref !== undefined);
   const parts = partsIn(files, options);
   const targets: readonly Target[] = parts.map(({ target }) => target);
   if (ref !== undefined) checkComparable(targets);
   const words = files.map(([{ source }]) => (source ? sourceArguments(source) : []));
   const remote = remoteLoadOf(targets, options);
-  if (options.dryRun) {
-    process.stdout.write(dryRunText("bench", targets[0]?.remote, remote, options.json));
-    return exitCodeOf("pass");
-  }
   for (const { file } of targets) checkHosts(file, options.allowHost ?? []);
   if (options.expired !== undefined) checkFill(targets, options.operation);
   const progress = progressOn(process.stderr);
-  const signal = interruption();
   const directory = resolve(options.reportDir);
   await using _ = await ReportDirectory.claim(directory);
   await using against =
@@ -110,18 +129,13 @@ async function benchOnce(paths: readonly string[], options: BenchArguments): Pro
     if (error instanceof NoKeyedRoute && against && thresholds.length === 0) return null;
     throw error;
   });
-  if (measured === null) {
-    warn("no route has a key, so there is nothing to compare");
-    return exitCodeOf("pass");
-  }
-  const report = await saveThenShow(measured, {
+  if (measured === null) return null;
+  return await saveThenShow(measured, {
     signal,
     withoutPass: benchWithoutPass,
     save: (found) => writeBench(found, directory),
-    show: (found) => printBench(found, options.json === true, directory),
+    show: (found) => show(found, directory),
   });
-  await writeJobSummary(benchMarkdown(report));
-  return exitCodeOf(report.result);
 }
 
 function checkCombination(paths: readonly string[], options: BenchArguments): void {

@@ -1,4 +1,4 @@
-/** `idemproof load [target]`: finds the rate at which a service breaks, and checks that it does no harm beyond it. */
+/** `idemproof load [target …]`: finds the rate at which a service breaks, and checks that it does no harm beyond it. */
 
 import { Command, Option } from "commander";
 import { DEFAULTS, type LoadChoices, planOf } from "../../api/load/load-choices.ts";
@@ -6,7 +6,7 @@ import { loadTarget } from "../../api/load/load-target.ts";
 import { costOfLoad, fittedChoices } from "../../api/load/remote-choices.ts";
 import { dryRunText } from "../../api/load/traffic-cost.ts";
 import { SEED_MAX } from "../../api/run/run-size.ts";
-import { partsAt } from "../../api/target/target-parts.ts";
+import { partsAt, type TargetParts } from "../../api/target/target-parts.ts";
 import { sourceArguments } from "../../api/target/target-source.ts";
 import { interruption } from "../../api/terminal/interruption.ts";
 import { progressOn } from "../../api/terminal/progress.ts";
@@ -15,10 +15,11 @@ import { exitCodeOf, exitCodes } from "../../core/exit.ts";
 import { FAULT_IDS, type FaultId } from "../../load/fault-list.ts";
 import { CONNECTIONS_MAX } from "../../load/load-plan.ts";
 import { loadMarkdown } from "../../load/report/load-markdown.ts";
+import type { LoadReport } from "../../load/report/load-report.ts";
 import { PACES } from "../../load/report/measurement.ts";
 import { durationMs } from "../options/duration.ts";
 import { addEnvironmentOptions } from "../options/environment-options.ts";
-import { folderPath, TARGET_HELP, upTo } from "../options/options.ts";
+import { folderPath, upTo } from "../options/options.ts";
 import { addShardOptions } from "../options/shard.ts";
 import { addTrafficOptions, type TrafficOptions } from "../options/traffic-options.ts";
 import { writeJobSummary } from "../output/job-summary.ts";
@@ -46,7 +47,7 @@ const LEFTOVERS_MS = 2_000;
 export function loadCommand(): Command {
   const { mix, timeoutMs, latenessMs } = DEFAULTS;
   const command = new Command("load")
-    .argument("[target]", TARGET_HELP)
+    .argument("[targets...]", "the target file, or several to compare (default: ./target.yaml)")
     .option(
       "--rate <number>",
       "operations or journeys per second (default: search for the highest rate, unless --rate-limit or --max-objects is set)",
@@ -103,12 +104,12 @@ export function loadCommand(): Command {
     .option("--allow-host <host>", "allow requests to this remote host (repeatable)", several)
     .option("--report-dir <path>", "the report folder", folderPath, "reports/latest/load")
     .option("--json", "print the result as JSON")
-    .action(async (path: string | undefined, options: Options) => {
-      process.exitCode = await load(path, options);
+    .action(async (paths: readonly string[], options: Options) => {
+      process.exitCode = await load(paths, options);
     });
 }
 
-async function load(path: string | undefined, options: Options): Promise<number> {
+async function load(paths: readonly string[], options: Options): Promise<number> {
   const { duration, threshold, fault, timeout, lateness, json, ...others } = options;
   const choices: LoadChoices = {
     ...others,
@@ -118,27 +119,38 @@ async function load(path: string | undefined, options: Options): Promise<number>
     ...(timeout && { timeoutMs: timeout }),
     ...(lateness && { latenessMs: lateness }),
   };
-  const parts = await partsAt(path, options);
-  const [{ target, source }] = parts;
+  const files: TargetParts[] = [];
+  for (const path of paths.length > 0 ? paths : [undefined]) files.push(await partsAt(path, options));
   if (options.dryRun) {
-    process.stdout.write(
-      dryRunText("load", target.remote, costOfLoad(planOf(fittedChoices(choices, target.remote))), json),
-    );
+    for (const [{ target }] of files)
+      process.stdout.write(
+        dryRunText("load", target.remote, costOfLoad(planOf(fittedChoices(choices, target.remote))), json),
+      );
     return exitCodeOf("pass");
   }
-  const progress = progressOn(process.stderr, PROGRESS_MS);
-  const signal = interruption();
-  const report = await loadTarget(parts, source ? sourceArguments(source) : [], choices, {
-    signal,
-    progress,
-    onConcluded: (concluded, directory) => {
-      progress.end();
-      printLoad(concluded, directory, json === true);
-    },
-  }).finally(progress.end);
+  const [signal, asJson] = [interruption(), json === true];
+  const reports: LoadReport[] = [];
+  const loadOne = async (parts: TargetParts, own: LoadChoices): Promise<LoadReport> => {
+    const [[{ source }], progress] = [parts, progressOn(process.stderr, PROGRESS_MS)];
+    const report = await loadTarget(parts, source ? sourceArguments(source) : [], own, {
+      signal,
+      progress,
+      onConcluded: (concluded, directory) => {
+        progress.end();
+        if (files.length === 1 || !asJson) printLoad(concluded, directory, asJson);
+      },
+    }).finally(progress.end);
+    reports.push(report);
+    return report;
+  };
+  const [only, second] = files;
+  const result =
+    only && !second
+      ? (await loadOne(only, choices)).result
+      : await (await import("./several-loads.ts")).severalLoads(files, { choices, asJson, signal, loadOne });
   // Fixes the exit code now, so that a later signal cannot contradict the printed result.
-  const code = signal.aborted && report.result !== "pass" ? exitCodes.interrupted : exitCodeOf(report.result);
-  await writeJobSummary(loadMarkdown(report));
+  const code = signal.aborted && result !== "pass" ? exitCodes.interrupted : exitCodeOf(result);
+  for (const report of reports) await writeJobSummary(loadMarkdown(report));
   setTimeout(() => process.exit(), LEFTOVERS_MS).unref();
   return code;
 }

@@ -29,6 +29,7 @@ function figuresOf(atMs: number, durationMs: number, offeredRate: number): LoadF
     requestRate: offeredRate * 1.2,
     latencyMicros: { p50, p90: p50 * 2, p99: p50 * 3.6, "p99.9": p50 * 4, max: p50 * 5 },
     histogram: "",
+    statuses: { 201: countOf(offeredRate * 1.2) - shed, ...(shed > 0 && { 503: shed }) },
   };
 }
 

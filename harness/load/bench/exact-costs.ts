@@ -49,7 +49,7 @@ export async function exactCostsOf(
   const notes = "reason" in opened ? [opened.reason] : [];
   const costs = new Map<BenchClass, Costs>();
   const classes = database === null && commands === null ? [] : operation.classes.filter((one) => one !== "again");
-  const measure = new ClassCosts(target, operation, sender, { database, counter: commands });
+  const measure = new ClassCosts(target, operation, sender, { database, counters: [commands] });
   for (const name of classes) {
     target.stage.signal.throwIfAborted();
     const found = await measure.of(name);

@@ -13,6 +13,7 @@ import type { Sender } from "../sender/sender.ts";
 import { sendFirstUses } from "./first-uses.ts";
 import type { LoadTarget } from "./load-target.ts";
 import type { MeasuredOperation } from "./measured-operation.ts";
+import { watchedDatabases } from "./price/watched-costs.ts";
 import { recordQueryOf } from "./record-query.ts";
 import { type Growth, type ResponseSize, recordSizesOf } from "./record-sizes.ts";
 import { RecordTables } from "./record-tables.ts";
@@ -55,7 +56,7 @@ export async function measureStorage(
   const found = recordQueryOf(target.stage);
   if ("reason" in found) {
     const { records } = target.stage.target.file;
-    const databases = mainDatabases(target.stage.running.databases);
+    const databases = [...mainDatabases(target.stage.running.databases), ...watchedDatabases(target.stage)];
     const [growth] = databases.flatMap(({ store, url }) => store.growth?.(url, records) ?? []);
     if (growth === undefined) return without(found.reason);
     onStep(`measuring the size of key records of ${operation.target.file.name}`);

@@ -32,11 +32,14 @@ import { checkFill } from "./expired-records.ts";
 import type { LoadTarget } from "./load-target.ts";
 import type { MeasuredOperation } from "./measured-operation.ts";
 import { type Measurements, newMeasurement } from "./measurements.ts";
+import type { KeyPlace } from "./price/key-places.ts";
 import type { Priced } from "./price/key-price.ts";
 import { keyStorageOf } from "./price/key-storage.ts";
 import { priceOperation } from "./price/operation-price.ts";
 import { StatementLog } from "./price/statement-log.ts";
 import { NOT_STARTED, Tracer } from "./price/tracer.ts";
+import { watchedCostsOf, watchedDatabases } from "./price/watched-costs.ts";
+import { recordQueryOf } from "./record-query.ts";
 import { type Replicas, replicasOf } from "./replica-numbers.ts";
 import type { BenchClass } from "./report/bench-class.ts";
 import type { BenchTarget } from "./report/bench-report.ts";
@@ -80,6 +83,8 @@ export class TargetBench implements Subject, AsyncDisposable {
   readonly caveats: string[] = [];
   readonly #started: Started;
   #bodyBytes = 0;
+  /** Where the service stores a key. */
+  #places: readonly KeyPlace[] = [];
   readonly #clockSetMs = watchWallClock();
 
   private constructor(operation: MeasuredOperation, loadTarget: LoadTarget, history: string, started: Started) {
@@ -178,10 +183,11 @@ export class TargetBench implements Subject, AsyncDisposable {
     return (await sendSingle(this.loadTarget, name, this.#started.sender)).stray === null;
   }
 
-  /** Measures the storage of a target file without `records`. Call it after the load. */
+  /** Measures the storage in the places of the key, unless `records` has shown it. Call it after the load. */
   async measureFoundRecords(): Promise<void> {
-    const isKnown = "figures" in this.storage || this.stage.target.file.records !== undefined;
-    if (!isKnown && "price" in this.priced) this.storage = await keyStorageOf(this.stage, this.priced, this.#bodyBytes);
+    const isKnown = "figures" in this.storage || "query" in recordQueryOf(this.stage);
+    if (!isKnown && this.#places.length > 0)
+      this.storage = await keyStorageOf(this.stage, this.#places, this.#bodyBytes);
   }
 
   async measureCleanup(load: Load, { expired, timeoutMs, signal, progress }: BenchOptions): Promise<void> {
@@ -209,7 +215,14 @@ export class TargetBench implements Subject, AsyncDisposable {
     const { counted, replicas, sender } = this.#started;
     if (typeof counted === "string") {
       this.priced = { reason: counted };
-      this.exactCosts = await exactCostsOf(loadTarget, operation, sender, null);
+      if (watchedDatabases(stage).length === 0)
+        this.exactCosts = await exactCostsOf(loadTarget, operation, sender, null);
+      else
+        ({
+          exactCosts: this.exactCosts,
+          places: this.#places,
+          bodyBytes: this.#bodyBytes,
+        } = await watchedCostsOf(loadTarget, sender));
       return;
     }
     // Stops these replicas afterwards, so that they take no CPU time from the others.
@@ -222,6 +235,7 @@ export class TargetBench implements Subject, AsyncDisposable {
     // The proxy also counts the statements of a store that has no counters.
     this.exactCosts = metered.costs.size > 0 ? { ...metered, traced } : { costs: traced, traced, note: null };
     this.priced = priced;
+    this.#places = "places" in priced ? priced.places : [];
     this.#bodyBytes = bodyBytes;
     loadTarget.traffic.turnTo(replicas.underLoad);
   }

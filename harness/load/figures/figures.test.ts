@@ -21,6 +21,15 @@ test("a percentile of several tallies comes from all their requests, not from th
   expect(whole.latencyMicros?.["p99.9"]).toBeGreaterThan(899_000);
 });
 
+test("the statuses of several tallies add up, with the requests that got none", () => {
+  const tally = new Tally();
+  const ending = { isSuccess: false, isError: true, isShed: false };
+  tally.countRequest(1, { ...ending, outcome: { kind: "indeterminate", reason: "timeout" } });
+  tally.countRequest(1, { ...ending, outcome: { kind: "refused", reason: "ECONNREFUSED" } });
+  const parts = [tally.figures(0, 1), { ...tally.figures(0, 1), statuses: { 500: 2, timeout: 1 } }];
+  expect(Tally.of(parts).figures(0, 1).statuses).toEqual({ 500: 2, timeout: 2, "no response": 1 });
+});
+
 describe("a timeline", () => {
   function timelineOf(seconds: number) {
     const timeline = new Timeline();

@@ -1,7 +1,7 @@
 /** The counts and latencies of a time span. Tallies add up exactly, even across shards. */
 
 import { decodeFromCompressedBase64, encodeIntoCompressedBase64, type Histogram } from "hdr-histogram-js";
-import type { Micros } from "../../model/target/operation.ts";
+import type { Micros, Outcome } from "../../model/target/operation.ts";
 import type { LoadFigures } from "../report/load-report.ts";
 import { type Digits, newHistogram, recordLatency } from "./histogram.ts";
 
@@ -12,6 +12,7 @@ export interface RequestEnding {
   /** A conflict or a refused mismatch is neither an error nor a success. */
   readonly isError: boolean;
   readonly isShed: boolean;
+  readonly outcome?: Outcome;
 }
 
 export class Tally {
@@ -22,6 +23,7 @@ export class Tally {
   shed = 0;
   errors = 0;
   failedSetups = 0;
+  readonly #statuses = new Map<number | string, number>();
   readonly #latencies: Histogram;
   /** Fast refusals lower the median of all requests, so the two kinds are also kept apart. */
   readonly #successes: Histogram;
@@ -56,8 +58,9 @@ export class Tally {
     return part;
   }
 
-  countRequest(latency: Micros, { isSuccess, isError, isShed }: RequestEnding): void {
+  countRequest(latency: Micros, { isSuccess, isError, isShed, outcome }: RequestEnding): void {
     this.requests += 1;
+    if (outcome !== undefined) this.#countStatus(statusOf(outcome), 1);
     if (isError) this.errors += 1;
     if (isShed) this.shed += 1;
     recordLatency(this.#latencies, latency);
@@ -66,6 +69,7 @@ export class Tally {
 
   add(other: Tally): void {
     this.#add(other, other.#latencies);
+    for (const [status, count] of other.#statuses) this.#countStatus(status, count);
     this.#successes.add(other.#successes);
     this.#refusals.add(other.#refusals);
     for (const [name, part] of other.#parts ?? []) this.partOf(name).add(part);
@@ -104,6 +108,7 @@ export class Tally {
       histogram: encodeIntoCompressedBase64(this.#latencies),
       ...(this.#successes.totalCount > 0 && { successes: latenciesOf(this.#successes) }),
       ...(this.#refusals.totalCount > 0 && { refusals: latenciesOf(this.#refusals) }),
+      ...(this.#statuses.size > 0 && { statuses: Object.fromEntries(this.#statuses) }),
       ...(this.failedSetups > 0 && { failedSetups: this.failedSetups }),
       ...(this.#parts && {
         byOperation: Object.fromEntries([...this.#parts].map(([name, part]) => [name, part.figures(atMs, durationMs)])),
@@ -111,9 +116,15 @@ export class Tally {
     };
   }
 
+  #countStatus(status: number | string, count: number): void {
+    this.#statuses.set(status, (this.#statuses.get(status) ?? 0) + count);
+  }
+
   #addReported(figures: LoadFigures): void {
     const decoded = ({ histogram }: { histogram: string }) => decodeFromCompressedBase64(histogram, 32, false);
     this.#add(figures, decoded(figures));
+    for (const [status, count] of Object.entries(figures.statuses ?? {}))
+      this.#countStatus(Number(status) || status, count);
     if (figures.successes) this.#successes.add(decoded(figures.successes));
     if (figures.refusals) this.#refusals.add(decoded(figures.refusals));
   }
@@ -123,6 +134,11 @@ export class Tally {
     for (const name of COUNTS) this[name] += counts[name];
     this.#latencies.add(latencies);
   }
+}
+
+function statusOf(outcome: Outcome): number | string {
+  if (outcome.kind === "responded") return outcome.status;
+  return outcome.reason === "timeout" ? "timeout" : "no response";
 }
 
 function latenciesOf(histogram: Histogram) {

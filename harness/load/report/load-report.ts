@@ -53,6 +53,8 @@ const counts = z.strictObject({
   successes: latencies.optional(),
   /** The same for all others: shed requests, timeouts, errors, conflicts, and refused mismatches. */
   refusals: latencies.optional(),
+  /** The requests by their status, or by `timeout` or `no response`. Absent if there was none, or if not recorded. */
+  statuses: z.record(z.string(), z.int()).optional(),
   /** Operations that sent no request because their setup failed. Absent if there were none. */
   failedSetups: z.int().optional(),
 });

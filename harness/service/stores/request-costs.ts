@@ -22,7 +22,7 @@ export interface CommandCounter extends AsyncDisposable {
 /** A meter is null if the target does not use that store, or if the store cannot count. */
 export interface Meters {
   readonly database: CostMeter | null;
-  readonly counter: CommandCounter | null;
+  readonly counters: readonly (CommandCounter | null)[];
 }
 
 type Work = () => Promise<void>;
@@ -31,18 +31,18 @@ export const nothing: Work = async () => undefined;
 
 /** `before` and `after` run around each request, and are not counted. */
 export async function requestCosts(
-  { database, counter }: Meters,
+  { database, counters }: Meters,
   times: number,
   request: Work,
   { before = nothing, after = nothing } = {},
 ): Promise<Costs> {
-  const commands: Calls[] = [];
-  const counted = counter === null ? request : countingCommands(counter, request, commands);
+  const tallies = counters.flatMap((counter) => (counter === null ? [] : { counter, counts: [] as Calls[] }));
+  const counted = tallies.reduce((work, { counter, counts }) => countingCommands(counter, work, counts), request);
   const costs =
     database === null
       ? await repeat(times, counted, before, after)
       : await database.measure(times, counted, before, after);
-  return counter === null ? costs : { ...costs, [counter.cost]: callsOfOne(commands) };
+  return { ...costs, ...Object.fromEntries(tallies.map(({ counter, counts }) => [counter.cost, callsOfOne(counts)])) };
 }
 
 function countingCommands(counter: CommandCounter, request: Work, counts: Calls[]): Work {

@@ -33,6 +33,8 @@ export interface Store extends StartedStore {
   isDurable?(url: string): Promise<boolean>;
   /** Counts statements, commits, and bytes for a bench. */
   costMeter?(url: string, roundTrips?: () => number): Promise<OpenedMeter>;
+  /** Counts the statements in a database of the user, or returns the reason why the server cannot. */
+  statementCounter?(url: string): Promise<CommandCounter | string>;
   /**
    * Opens a command counter for benchmarks, as for Redis. Its count is reported in addition to the main database's
    * costs.

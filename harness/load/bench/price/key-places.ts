@@ -30,6 +30,7 @@ export type RoleOf = (table: string) => "record" | "effect" | undefined;
 /** A table or a Redis key in which the service stores an idempotency key. */
 export interface KeyPlace {
   readonly name: string;
+  /** The name of a database of this run, or the URL of another one. */
   readonly database: string;
   readonly isTable: boolean;
   /** True if the row is also the effect, such as an order with a column for the key. */
@@ -63,6 +64,11 @@ export function keyPlacesOf(sample: KeySample, roleOf: RoleOf): readonly KeyPlac
     if (!places.has(name))
       places.set(name, { name, database: by.database, isTable: !by.statement.namesKeys, isShared: isShared(name, by) });
   return [...places.values()];
+}
+
+/** The names of the tables, and of the stores without tables. */
+export function placeNamesOf(places: readonly KeyPlace[]): string[] {
+  return [...new Set(places.map((one) => (one.isTable ? one.name : one.database)))];
 }
 
 /** The key, and its usual hashes, in lower case. */

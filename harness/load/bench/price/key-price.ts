@@ -15,7 +15,7 @@ import type { Costs } from "../../../service/stores/request-costs.ts";
 import type { BenchClass } from "../report/bench-class.ts";
 import { type KeyPrice, SAMPLES_MIN, type StoreWork } from "../report/bench-report.ts";
 import { compare } from "../statistics.ts";
-import { formsOf, type KeyPlace, type KeySample, keyPlacesOf, type RoleOf } from "./key-places.ts";
+import { formsOf, type KeyPlace, type KeySample, keyPlacesOf, placeNamesOf, type RoleOf } from "./key-places.ts";
 import { type TimedStatement, type Transaction, touchesData } from "./statement-log.ts";
 import type { Trace } from "./tracer.ts";
 
@@ -40,9 +40,7 @@ export function priceOf(all: readonly KeySample[], roleOf: RoleOf): Priced {
   const places = split.findLast((one) => one.places.length > 0)?.places ?? [];
   if (key.statements === 0 && places.length === 0)
     return { reason: "no statement serves the key. The service may keep it in its memory, in SQLite, or in a file" };
-  const namesOf = (isShared: boolean): string[] => [
-    ...new Set(places.filter((one) => one.isShared === isShared).map((one) => (one.isTable ? one.name : one.database))),
-  ];
+  const namesOf = (isShared: boolean): string[] => placeNamesOf(places.filter((one) => one.isShared === isShared));
   return { price: { requests: split.length, places: namesOf(false), sharedPlaces: namesOf(true), key, rest }, places };
 }
 

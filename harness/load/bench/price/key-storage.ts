@@ -7,14 +7,13 @@ import { DatabaseError } from "../../../service/stores/postgres/session.ts";
 import { RecordTables } from "../record-tables.ts";
 import type { MeasuredStorage } from "../storage.ts";
 import { filledIndexBytes, sumOf, type TableSize, tableSizes } from "../table-sizes.ts";
-import type { KeyPlace } from "./key-places.ts";
-import type { Priced } from "./key-price.ts";
+import { type KeyPlace, placeNamesOf } from "./key-places.ts";
 
 /** Call it after the load, when its keys have filled the database pages. `body` is the size of a response in bytes. */
-export async function keyStorageOf(stage: Stage, priced: Priced, body: number): Promise<MeasuredStorage> {
+export async function keyStorageOf(stage: Stage, found: readonly KeyPlace[], body: number): Promise<MeasuredStorage> {
   const without = (reason: string) => ({ reason: `storage was not measured: ${redacted(reason, stage.secrets)}` });
-  if ("reason" in priced) return without("no record of a key was found");
-  const places = priced.places.filter(({ isShared }) => !isShared);
+  if (found.length === 0) return without("no record of a key was found");
+  const places = found.filter(({ isShared }) => !isShared);
   if (places.length === 0) return without("the key has no record of its own");
   const sizes: TableSize[] = [];
   try {
@@ -27,10 +26,11 @@ export async function keyStorageOf(stage: Stage, priced: Priced, body: number): 
   const average = (part: "row" | "toast" | "index"): number =>
     sizes.reduce((sum, size) => sum + size[part] / size.rows, 0);
   const records = Math.max(...sizes.map(({ rows }) => rows));
+  const tables = placeNamesOf(places);
   return {
     figures: {
-      tables: priced.price.places,
-      parts: priced.price.places.length,
+      tables,
+      parts: tables.length,
       sizes: [
         { answer: "small", records, body, row: average("row"), toast: average("toast"), index: average("index") },
       ],
@@ -42,8 +42,10 @@ export async function keyStorageOf(stage: Stage, priced: Priced, body: number): 
 }
 
 async function sizesAt({ running }: Stage, { name, database }: KeyPlace): Promise<readonly TableSize[]> {
-  const url = running.databases[database] ?? "";
-  const size = await storeAt(url)?.sizeOf?.(url, name);
+  const own = running.databases[database];
+  const [url, store] = [own ?? database, storeAt(own ?? database)];
+  // The exact sizes of a PostgreSQL table need an extension, which must not stay in a database of the user.
+  const size = own !== undefined && store?.id === "postgres" ? undefined : await store?.sizeOf?.(url, name);
   if (size !== undefined) return [{ rows: size.records, row: size.row, toast: 0, index: size.index }];
   await using tables = await RecordTables.named(url, name);
   if (tables === null) return [];

@@ -44,7 +44,7 @@ export async function priceOperation(target: LoadTarget, tracer: Tracer, sender:
   return { priced: priceOf(samples, rolesIn(stage.target.file)), traced: tracedCostsOf(samples, bare), bodyBytes };
 }
 
-function rolesIn({ records, effects, totals }: TargetFile): RoleOf {
+export function rolesIn({ records, effects, totals }: TargetFile): RoleOf {
   const reads = (query: object | undefined, table: string): boolean =>
     query !== undefined && "sql" in query && String(query.sql).toLowerCase().split(/\W+/).includes(table);
   return (table) => {

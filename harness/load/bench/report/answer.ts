@@ -6,7 +6,7 @@ import { countOf, rateText } from "../../report/load-words.ts";
 import type { BenchClass } from "./bench-class.ts";
 import type { BenchReport, BenchTarget } from "./bench-report.ts";
 import { isDistortedByShed, percentText, shedIn, shedShareOf } from "./bench-shed.ts";
-import { hasRoutes } from "./bench-words.ts";
+import { firstOfEach } from "./bench-words.ts";
 import { containsZero, type KeyCost, keyCostOf, medianOf } from "./key-cost.ts";
 
 const LIST = new Intl.ListFormat("en");
@@ -15,7 +15,7 @@ const LOWER_BOUND = "The added time is a lower bound: it leaves out the work ins
 /** Returns sentences, of which the first is the headline. */
 export function answerOf(report: BenchReport): readonly [string, ...string[]] {
   const trouble = troubleOf(report);
-  const figures = trouble === null ? figuresOf(report.targets) : ([`${trouble}.`] as const);
+  const figures = trouble === null ? figuresOfEach(report.targets) : ([`${trouble}.`] as const);
   const [headline, ...others] =
     report.against && report.result !== "fail" ? [againstText(report.against), ...figures] : figures;
   return [headline, ...(report.result === "fail" ? [] : (report.caveats ?? [])), ...others];
@@ -30,15 +30,29 @@ function againstText({ ref, result }: NonNullable<BenchReport["against"]>): stri
   }[result];
 }
 
-/** Summarises the measurements in sentences. With several targets or routes, each value is a range. */
+/** Names each target, because a range would not say which one is better. */
+function figuresOfEach(all: readonly BenchTarget[]): readonly [string, ...string[]] {
+  const targets = firstOfEach(all).map(({ target }) => ({
+    target,
+    routes: all.filter((one) => one.target === target),
+  }));
+  if (targets.length < 2) return figuresOf(all);
+  const added = targets.map(({ target, routes }) => {
+    const costs = routes.flatMap((one) => keyCostOf(one) ?? []);
+    return `${costs.length === 0 ? "an unknown time" : addedTime(costs)} in ${target}`;
+  });
+  const details = targets.map(({ target, routes }) => `${target}: ${figuresOf(routes).join(" ")}`);
+  return [`A new key adds ${LIST.format(added)}.`, ...details];
+}
+
+/** Summarises the measurements of one target in sentences. With several routes, each value is a range. */
 export function figuresOf(targets: readonly BenchTarget[]): readonly [string, ...string[]] {
   const costs = targets.flatMap((target) => keyCostOf(target) ?? []);
   const medians = (name: BenchClass) => targets.flatMap((target) => medianOf(target, name)?.absolute.value ?? []);
   const [firstUses, replays] = [medians("first-use"), medians("replay")];
   if (firstUses.length === 0) return ["No first request was measured."];
-  const kind = hasRoutes(targets) ? "route" : "target";
   const among =
-    costs.length < targets.length ? `${costs.length} of ${targets.length} ${kind}s` : counted(costs.length, kind);
+    costs.length < targets.length ? `${costs.length} of ${targets.length} routes` : counted(costs.length, "route");
   return [
     costs.length === 0
       ? `A request with a new key takes ${timeRange(firstUses)}.`
@@ -61,16 +75,18 @@ function addedText(costs: readonly KeyCost[]): string {
     if (values.every((value) => value === 0)) return [`no ${noun}`];
     return [`${range(values, countOf)} ${values.every((value) => value === 1) ? noun : `${noun}s`}`];
   };
-  const measurable = (one: KeyCost, value: number): number => (containsZero(one.time) ? 0 : value);
-  const shares = costs.map((one) => measurable(one, Math.round(one.share * 100)));
-  const times = costs.map((one) => measurable(one, one.time.value));
-  const least = costs.some(({ isLowerBound }) => isLowerBound) ? "at least " : "";
+  const shares = costs.map((one) => (containsZero(one.time) ? 0 : Math.round(one.share * 100)));
   const bounds = timeRange(costs.flatMap(({ time: { low, high } }) => [low, high]));
   const interval = `95 % ${costs.length > 1 ? "intervals span" : "interval"} ${bounds}`;
-  const time = times.every((value) => value === 0)
-    ? `no measurable time (${interval})`
-    : `${least}${timeRange(times)} (${range(shares, countOf)} %; ${interval})`;
+  const share = costs.every(({ time }) => containsZero(time)) ? "" : `${range(shares, countOf)} %; `;
+  const time = `${addedTime(costs)} (${share}${interval})`;
   return LIST.format([time, ...count("statements", "statement"), ...count("commits", "commit")]);
+}
+
+function addedTime(costs: readonly KeyCost[]): string {
+  const times = costs.map(({ time }) => (containsZero(time) ? 0 : time.value));
+  if (times.every((value) => value === 0)) return "no measurable time";
+  return `${costs.some(({ isLowerBound }) => isLowerBound) ? "at least " : ""}${timeRange(times)}`;
 }
 
 function capacityOf(targets: readonly BenchTarget[]): readonly string[] {

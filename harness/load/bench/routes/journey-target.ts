@@ -133,7 +133,7 @@ export class JourneyTarget implements AsyncDisposable {
     const { priced, exactCosts, step } = survey;
     const storage =
       this.loss === null
-        ? await keyStorageOf(this.#ready.stage, priced, step.response.body.bytes)
+        ? await keyStorageOf(this.#ready.stage, "places" in priced ? priced.places : [], step.response.body.bytes)
         : { reason: `storage was not measured: ${this.loss}` };
     const check = this.#runCommand + (this.routes.length > 1 ? "" : ` --route ${shellWord(operation.name)}`);
     const judged = { ...this.#judged, attempts, history: "", check };

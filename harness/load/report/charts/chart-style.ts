@@ -3,6 +3,12 @@ export const CHART_STYLE = `h1 { -webkit-line-clamp: 4; }
 .verdict.missed svg, .verdict.interrupted svg, .verdict.shard svg { fill: var(--fault); }
 .next.charts { grid-template-columns: minmax(0, 760fr) minmax(0, 400fr); margin-top: 20px; }
 .next.half { grid-template-columns: repeat(2, minmax(0, 1fr)); }
+.next.thirds { grid-template-columns: repeat(3, minmax(0, 1fr)); }
+.bars li { display: flex; flex-wrap: wrap; justify-content: space-between; column-gap: 12px; margin-top: 8px; font-size: 13px; overflow-wrap: anywhere; }
+.bars strong { font-weight: 620; }
+.bars svg { width: 100%; height: 16px; }
+.bars svg * { vector-effect: non-scaling-stroke; }
+.harm-bar { fill: var(--harm); }
 .next .pic { margin-block: 6px 4px; }
 .next .legend + h2, .next .pic + h2 { margin-top: 10px; }
 .next .pic + p, .next .legend + p { font-size: 12px; line-height: 17px; }
@@ -30,6 +36,7 @@ export const CHART_STYLE = `h1 { -webkit-line-clamp: 4; }
 .held-dot { fill: var(--held); stroke: var(--bg); }
 h1.result { display: block; color: var(--ink); font-size: 27px; line-height: 33px; text-wrap: pretty; }
 h1.result span { display: block; }
+h1.several { max-width: none; font-size: 22px; line-height: 30px; overflow-wrap: anywhere; }
 h1.result + p { max-width: none; }
 .count.totals { gap: 2px 24px; justify-content: start; }
 .faults { margin-block: 4px 12px; }
@@ -66,7 +73,7 @@ td strong { font-weight: 620; }
 .command h2, .command h3 { font-size: 14px; line-height: 20px; letter-spacing: 0; display: flex; gap: 12px; margin-bottom: 6px; }
 @media (max-width: 1040px) {
 h1 { -webkit-line-clamp: 6; }
-.next.charts, .next.half { grid-template-columns: minmax(0, 1fr); }
+.next.charts, .next.half, .next.thirds { grid-template-columns: minmax(0, 1fr); }
 .pic.small { max-width: 460px; }
 }
 @media (max-width: 760px) {
@@ -74,7 +81,7 @@ h1.result { font-size: 23px; line-height: 28px; }
 }
 @media (forced-colors: active) {
 .curve, .whisker, .zero, .open, .naive, .level { stroke: CanvasText !important; }
-.dot, .held-dot, .broken-dot { fill: CanvasText; }
+.dot, .harm-bar, .held-dot, .broken-dot { fill: CanvasText; }
 .area, .shortfall { fill: none; }
 }
 `;

@@ -169,7 +169,7 @@ export function Legend({ entries, isNarrow }: { entries: readonly Entry[]; isNar
   );
 }
 
-function entryOf({ label, look }: Line): Entry {
+export function entryOf({ label, look }: Line): Entry {
   return [<path key={look} class={`curve ${look}`} d="M1 7H19" />, label];
 }
 

@@ -9,6 +9,7 @@ import { chromiumPath } from "../../../dev/testing/browser.ts";
 import { failedLoad, loadSketches } from "../../../dev/testing/load-sketch.ts";
 import { benchesOnRecord } from "../../../dev/testing/reports-on-record.ts";
 import { benchPage } from "../../bench/report/html/bench-page.tsx";
+import { reviewPage } from "../../bench/report/html/review-page.tsx";
 import { loadPage } from "../html/load-page.tsx";
 
 const executablePath = chromiumPath();
@@ -20,6 +21,12 @@ const PAGES = {
   load: loadPage(loadSketches.failed),
   bench: benchPage(pass),
   "hostile load": loadPage(failedLoad(HOSTILE)),
+  "hostile review": reviewPage({
+    loads: [loadSketches.search, failedLoad(HOSTILE)],
+    bench: pass,
+    result: "fail",
+    command: HOSTILE,
+  }),
   "hostile bench": benchPage({
     ...fail,
     reasons: [HOSTILE],
@@ -65,6 +72,7 @@ describe("load.html and bench.html in Chromium", { tags: "chromium" }, () => {
   test.each([
     ["load", "light", 1280],
     ["hostile load", "dark", 390],
+    ["hostile review", "light", 390],
     ["bench", "dark", 1280],
     ["hostile bench", "light", 390],
   ] as const)(

@@ -21,7 +21,7 @@ import { LoadBaseline } from "./load-baseline.tsx";
 import { headroomOf } from "./load-marks.tsx";
 import { PercentileChart } from "./load-percentiles.tsx";
 import { FaultList, listedFaults, Recoveries } from "./load-recoveries.tsx";
-import { Operations, Requests, Shards, Steps, scopeOf } from "./load-sections.tsx";
+import { Operations, Requests, Shards, Statuses, Steps, scopeOf } from "./load-sections.tsx";
 import { hasCourse } from "./load-slices.ts";
 import { Summary } from "./load-summary.tsx";
 import { hasCurve, PeakChart, ThroughputChart } from "./load-throughput.tsx";
@@ -42,6 +42,7 @@ export function loadPage(given: LoadReport): string {
     recovery: disruptions.length > 0 && "Recovery",
     steps: steps.length > 0 && "Steps",
     shards: shards.length > 0 && counted(shards.length, "shard"),
+    statuses: report.total.statuses !== undefined && "Statuses",
     requests: "Requests",
   };
   const facts = {
@@ -79,6 +80,7 @@ export function loadPage(given: LoadReport): string {
         <Recoveries report={report} />
         <Steps report={report} />
         <Shards report={report} />
+        <Statuses report={report} />
         <Requests report={report} />
       </main>
       <Footer facts={facts} command={report.command} version={report.version} />

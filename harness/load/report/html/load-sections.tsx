@@ -9,10 +9,11 @@ import { RATE_KINDS } from "../load-limit.ts";
 import { stepResultText } from "../load-lines.ts";
 import type { LoadFigures, LoadReport, LoadStep } from "../load-report.ts";
 import { latenciesApart, nounOf } from "../load-steps.ts";
-import { latencyText, STEP_NAMES, shareText } from "../load-texts.ts";
+import { latencyText, perSecond, STEP_NAMES, shareText } from "../load-texts.ts";
 import { countOf, NOTHING, percentText, rateText } from "../load-words.ts";
 import { RouteChart } from "./load-routes.tsx";
 import { hasCourse, hasViolation } from "./load-slices.ts";
+import { statusTable } from "./load-statuses.ts";
 import { RequestChart } from "./load-time-charts.tsx";
 
 type Props = { readonly report: LoadReport };
@@ -117,6 +118,23 @@ export function Shards({ report: { shards = [], total, result } }: Props): VNode
       <h2>Shards</h2>
       <p>{`All other figures are those of ${counted(shards.length, "shard")} together, from merged histograms.`}</p>
       <Figures label="Shards" table={[head, ...rows]} textColumns={2} />
+    </section>
+  );
+}
+
+export function Statuses({ report: { total, steps } }: Props): VNode | null {
+  if (total.statuses === undefined) return null;
+  const ofSteps = steps.map((step) => [`${STEP_NAMES[step.kind]} at ${perSecond(step.offeredRate)}`, step] as const);
+  const parts = [
+    ["the whole run", total] as const,
+    ...Object.entries(total.byOperation ?? {}),
+    ...(steps.length > 1 ? ofSteps : []),
+  ];
+  return (
+    <section id="statuses">
+      <h2>Statuses</h2>
+      <p>How the requests ended. Duplicates and changed payloads may get a 409 or a 422, which is no error.</p>
+      <Figures label="Statuses" table={statusTable("requests of", parts)} />
     </section>
   );
 }

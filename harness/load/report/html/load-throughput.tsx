@@ -1,6 +1,6 @@
 /** Latency against the offered rate, which shows where a service breaks, and the peaks of a closed loop. */
 import type { VNode } from "preact";
-import { Chart, type Frame, Legend, type Point } from "../charts/chart.tsx";
+import { Chart, type Frame, Legend } from "../charts/chart.tsx";
 import { latencyAxis, linearAxis } from "../charts/chart-axis.ts";
 import { limitOf, rateSteps } from "../load-limit.ts";
 import type { LoadFigures, LoadReport, LoadStep } from "../load-report.ts";
@@ -50,7 +50,9 @@ export function ThroughputChart({ report, height }: { report: LoadReport; height
         labelsWidth={0}
         x={linearAxis(steps.map(({ offeredRate }) => offeredRate))}
         y={latencyAxis(steps.map(p99Of))}
-        lines={[{ label: "p99", look: "light", points: curveOf(steps, report) }]}
+        lines={[
+          { label: "p99", look: "light", points: curveSteps(report).map((step) => [step.offeredRate, p99Of(step)]) },
+        ]}
         inFront={dots}
       />
       <Legend
@@ -68,17 +70,15 @@ export function ThroughputChart({ report, height }: { report: LoadReport; height
 }
 
 /**
- * The points that the line connects: the rates up to the highest sustained one, the lowest failed rate, and the
+ * The steps that the line connects: the rates up to the highest sustained one, the lowest failed rate, and the
  * overload. Other steps appear only as dots.
  */
-function curveOf(steps: readonly LoadStep[], report: LoadReport): Point[] {
+export function curveSteps(report: LoadReport): readonly LoadStep[] {
   const { held, broken } = limitOf(report);
-  return steps
-    .filter(
-      (step) =>
-        step === broken || step.kind === "overload" || (step.isHeld && step.offeredRate <= (held?.offeredRate ?? 0)),
-    )
-    .map((step) => [step.offeredRate, p99Of(step)]);
+  return measuredSteps(report).filter(
+    (step) =>
+      step === broken || step.kind === "overload" || (step.isHeld && step.offeredRate <= (held?.offeredRate ?? 0)),
+  );
 }
 
 function p99Of(figures: LoadFigures): number {

@@ -115,7 +115,7 @@ export async function openLogs(
 }
 
 /** The databases to watch, each as a name in this run or as a URL. */
-function placesOf(
+export function placesOf(
   { tables, effects, totals }: Watched["target"]["file"],
   started: readonly string[],
 ): readonly string[] {

@@ -27,5 +27,7 @@ export const postgres: Store = {
     query: async (...args) => (await import("./query.ts")).readSql(...args),
   },
   isDurable: async (url) => (await import("./costs.ts")).isDurable(url),
+  statementCounter: async (url) => (await import("./watched-costs.ts")).statementCounter(url),
+  sizeOf: async (...args) => (await import("./watched-costs.ts")).tableSize(...args),
   costMeter: async (...args) => (await import("./costs.ts")).DatabaseCostMeter.open(...args),
 };

@@ -51,7 +51,7 @@ describe("the commands of a request", { tags: "redis" }, () => {
   test("are counted by the server, without ours, and without those that run beside only some of the requests", async () => {
     await using redis = await RedisCounter.open(url);
     let requests = 0;
-    const costs = await requestCosts({ database: null, counter: redis }, 5, async () => {
+    const costs = await requestCosts({ database: null, counters: [redis] }, 5, async () => {
       requests += 1;
       await say("SET key value", "INCR count", "INCR count");
       if (requests === 3) await say("PING");
@@ -61,7 +61,7 @@ describe("the commands of a request", { tags: "redis" }, () => {
 
   test("are 0 if it sends none", async () => {
     await using redis = await RedisCounter.open(url);
-    expect(await requestCosts({ database: null, counter: redis }, 3, async () => undefined)).toEqual({
+    expect(await requestCosts({ database: null, counters: [redis] }, 3, async () => undefined)).toEqual({
       "redis-commands": 0,
     });
   });

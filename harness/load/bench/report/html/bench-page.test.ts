@@ -1,9 +1,11 @@
 import { expect, test } from "vitest";
+import { loadSketches } from "../../../../dev/testing/load-sketch.ts";
 import { benchesOnRecord } from "../../../../dev/testing/reports-on-record.ts";
 import { answerOf } from "../answer.ts";
 import type { BenchReport, ClassReport } from "../bench-report.ts";
 import { benchTerminal } from "../bench-terminal.ts";
 import { benchPage } from "./bench-page.tsx";
+import { reviewPage } from "./review-page.tsx";
 
 const { pass, fail, inconclusive } = benchesOnRecord;
 
@@ -44,6 +46,27 @@ test.each([
 
 test.each(Object.entries(benchesOnRecord))("a bench of the first release (%s) has a whole page", (_, report) => {
   expect(benchPage(report)).not.toMatch(/NaN|Infinity|undefined\b(?!\) return)/);
+});
+
+test("two targets are named in the headline, and drawn in the same charts", () => {
+  const report = { ...pass, targets: [...pass.targets, ...noisy.targets.map((one) => ({ ...one, target: "other" }))] };
+  expect(answerOf(report)[0]).toBe(
+    `A new key adds 1.7 ms in ${pass.targets[0]?.target} and no measurable time in other.`,
+  );
+  const charts = [...benchPage(report).matchAll(/<ul class="bars">.*?<\/ul>/g)].map(
+    ([text]) => text.match(/<li>/g)?.length,
+  );
+  expect(charts).toEqual([2, 2, 2, 2, 2, 2]);
+});
+
+test("the page of two loads shows the cost of a key, the breaking rate, the harm beyond it, and the statuses", () => {
+  const loads = [loadSketches.search, { ...loadSketches.failed, target: "other" }] as const;
+  const page = reviewPage({ loads, bench: pass, result: "fail", command: "load a b" });
+  const text = page.replaceAll(/<[^>]+>/g, " ").replaceAll(/\s+/g, " ");
+  expect(text).toContain("other: Held 850 operations/s at p99 120 ms. 12 of 412,000 operations took effect twice.");
+  expect(text).toContain("Breaking rate orders 900/s, held 850/s other 900/s, held 850/s");
+  expect(text).toContain("orders none in 412,000 operations other 12 in 412,000 operations");
+  expect(text).toMatch(/Latency that a key adds, p99.*Storage for one key.*target 201 orders 6,000/);
 });
 
 test("shed load is reported as a figure, and not also as unexpected responses", () => {

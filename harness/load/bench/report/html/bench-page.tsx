@@ -33,6 +33,7 @@ import { bytesText, diskTexts } from "../storage-words.ts";
 import { OverheadChart, PercentileChart } from "./bench-charts.tsx";
 import { Costs, Disk, Latencies, OverTime } from "./bench-sections.tsx";
 import { Violations } from "./bench-violations.tsx";
+import { CapacityCharts, CostCharts } from "./compared-charts.tsx";
 
 export function benchPage(given: BenchReport): string {
   const report = readable(given);
@@ -74,6 +75,12 @@ export function benchPage(given: BenchReport): string {
           </div>
           <Reasons reasons={[...report.reasons, ...notesOf(report)]} />
           {only && <Charts target={only} Heading="h2" />}
+          {firstOfEach(targets).length > 1 && (
+            <div class="next thirds">
+              <CostCharts targets={targets} />
+              <CapacityCharts targets={targets} />
+            </div>
+          )}
           {!only && (hasRoutes(targets) ? <Routes report={report} /> : <SideBySide targets={targets} />)}
           <p class="rest">
             <Verdict targets={targets} />
