@@ -34,15 +34,17 @@ function againstText({ ref, result }: NonNullable<BenchReport["against"]>): stri
 function figuresOfEach(all: readonly BenchTarget[]): readonly [string, ...string[]] {
   const targets = firstOfEach(all).map(({ target }) => ({
     target,
-    routes: all.filter((one) => one.target === target),
+    costs: all.flatMap((one) => (one.target === target && keyCostOf(one)) || []),
   }));
   if (targets.length < 2) return figuresOf(all);
-  const added = targets.map(({ target, routes }) => {
-    const costs = routes.flatMap((one) => keyCostOf(one) ?? []);
-    return `${costs.length === 0 ? "an unknown time" : addedTime(costs)} in ${target}`;
-  });
-  const details = targets.map(({ target, routes }) => `${target}: ${figuresOf(routes).join(" ")}`);
-  return [`A new key adds ${LIST.format(added)}.`, ...details];
+  const added = targets.map(
+    ({ target, costs }) => `${costs.length === 0 ? "an unknown time" : addedTime(costs)} in ${target}`,
+  );
+  return [
+    `A new key adds ${LIST.format(added)}.`,
+    ...targets.flatMap(({ target, costs }) => (costs.length === 0 ? [] : `In ${target}, it adds ${addedText(costs)}.`)),
+    ...(targets.some(({ costs }) => costs.some(({ isLowerBound }) => isLowerBound)) ? [LOWER_BOUND] : []),
+  ];
 }
 
 /** Summarises the measurements of one target in sentences. With several routes, each value is a range. */

@@ -23,7 +23,7 @@ export function BarChart({ title, unit, bars }: { title: string; unit?: string; 
       <h2>
         {title} {unit && <span>{unit}</span>}
       </h2>
-      <ul class="bars">
+      <ul class="bar-rows">
         {bars.map(({ name, isFirst, value, interval, text, isHarm }) => (
           <li key={name}>
             <span>{name}</span> <strong class={isHarm ? "harm" : value === null ? "soft" : ""}>{text}</strong>

@@ -4,10 +4,11 @@ export const CHART_STYLE = `h1 { -webkit-line-clamp: 4; }
 .next.charts { grid-template-columns: minmax(0, 760fr) minmax(0, 400fr); margin-top: 20px; }
 .next.half { grid-template-columns: repeat(2, minmax(0, 1fr)); }
 .next.thirds { grid-template-columns: repeat(3, minmax(0, 1fr)); }
-.bars li { display: flex; flex-wrap: wrap; justify-content: space-between; column-gap: 12px; margin-top: 8px; font-size: 13px; overflow-wrap: anywhere; }
-.bars strong { font-weight: 620; }
-.bars svg { width: 100%; height: 16px; }
-.bars svg * { vector-effect: non-scaling-stroke; }
+.next.thirds + .wide { margin-top: 24px; }
+.bar-rows li { display: flex; flex-wrap: wrap; justify-content: space-between; column-gap: 12px; margin-top: 8px; font-size: 13px; overflow-wrap: anywhere; }
+.bar-rows strong { font-weight: 620; }
+.bar-rows svg { width: 100%; height: 16px; }
+.bar-rows svg * { vector-effect: non-scaling-stroke; }
 .harm-bar { fill: var(--harm); }
 .next .pic { margin-block: 6px 4px; }
 .next .legend + h2, .next .pic + h2 { margin-top: 10px; }
@@ -36,7 +37,7 @@ export const CHART_STYLE = `h1 { -webkit-line-clamp: 4; }
 .held-dot { fill: var(--held); stroke: var(--bg); }
 h1.result { display: block; color: var(--ink); font-size: 27px; line-height: 33px; text-wrap: pretty; }
 h1.result span { display: block; }
-h1.several { max-width: none; font-size: 22px; line-height: 30px; overflow-wrap: anywhere; }
+h1.several { max-width: none; font-size: 22px; line-height: 30px; overflow-wrap: anywhere; margin-bottom: 8px; }
 h1.result + p { max-width: none; }
 .count.totals { gap: 2px 24px; justify-content: start; }
 .faults { margin-block: 4px 12px; }

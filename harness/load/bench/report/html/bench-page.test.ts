@@ -53,7 +53,7 @@ test("two targets are named in the headline, and drawn in the same charts", () =
   expect(answerOf(report)[0]).toBe(
     `A new key adds 1.7 ms in ${pass.targets[0]?.target} and no measurable time in other.`,
   );
-  const charts = [...benchPage(report).matchAll(/<ul class="bars">.*?<\/ul>/g)].map(
+  const charts = [...benchPage(report).matchAll(/<ul class="bar-rows">.*?<\/ul>/g)].map(
     ([text]) => text.match(/<li>/g)?.length,
   );
   expect(charts).toEqual([2, 2, 2, 2, 2, 2]);
