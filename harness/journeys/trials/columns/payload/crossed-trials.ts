@@ -1,6 +1,7 @@
 /** Trials that send the key of an unfinished request with another payload, or to another route. */
 
 import { implied, impossible } from "../../../../model/run/candidates.ts";
+import type { RouteTrial } from "../../../../model/run/route-group.ts";
 import type { SituationId } from "../../../../model/run/scorecard.ts";
 import type { TrialPlan } from "../../../../model/run/trial-plan.ts";
 import { crossedAfterErrors, crossedAfterLeases, crossedInFlight } from "../../../plans/crossed-plans.ts";
@@ -32,8 +33,8 @@ export const tryCrossedRequests: Phase = async (route, { isQuick }) => {
   const handler = await handlerOf(run, name);
   const [at] = await holdPoints(route);
   // A committed claim may have another scope than the stored response, which only another route shows.
-  const hasClaim = leasePoints(handler, false).length > 0;
-  const seconds = await secondRequests(route, "payload", !isQuick || hasClaim);
+  const mayScopeClaim = leasePoints(handler, false).length > 0 && !run.trials.some(refusesOtherRoute);
+  const seconds = await secondRequests(route, "payload", !isQuick || mayScopeClaim);
   for (const second of seconds) {
     const plan = settled(crossedInFlight([name, second], at), run.hasFailed("duplicate-race") && FAILED_RACE);
     await unlessPlayed(run, plan, async () => void (await run.try(plan, { isGuess: true })));
@@ -50,6 +51,11 @@ export const tryCrossedLeases: Phase = async (route, { isQuick }) => {
   for (const second of await secondRequests(route, "lease", !isQuick))
     await tryStages(route, crossedAfterLeases(handler, second, pauseMs), isQuick);
 };
+
+/** Such a service has one record for both routes, and treats another route as it does another payload. */
+function refusesOtherRoute({ end }: RouteTrial): boolean {
+  return end.identity?.family === "other-route" && end.responses[0]?.reading === "refusal";
+}
 
 /** `--quick` plays the first stage, and also the last one if the second request has got the key. */
 async function tryStages({ run }: JourneyRoute, plans: readonly TrialPlan[], isQuick: boolean): Promise<void> {
