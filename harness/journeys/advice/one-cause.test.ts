@@ -1,6 +1,7 @@
 import { expect, test } from "vitest";
 import { type RouteSketch, reportOfRoutes, type StatementSketch } from "../../dev/testing/route-sketch.ts";
 import { FAULT, row } from "../../dev/testing/trial-sketch.ts";
+import { RACE_IN_ROUTE, type TrialIdentity } from "../../model/run/trial-identity.ts";
 import { otherHarmsOf } from "../../report/reporters/failures/advice-lines.ts";
 import { toldCauses } from "../../report/reporters/failures/told-causes.ts";
 
@@ -127,6 +128,29 @@ test.each([
   const once = [row("refunds", { amount: "50" }), { kind: "call", place, cells: { "body/amount": "50" } } as const];
   const [cause] = causesOf({ route: "POST /refunds", changes: { once, actual: [...once, ...structuredClone(once)] } });
   expect(cause?.lead.route?.places[0]).toBe(first);
+});
+
+const DUPLICATE = { family: "duplicate-race", name: "a race with its duplicate" } as const;
+
+/** A race that doubles one of two tables. */
+function raceFor(table: string, identity: TrialIdentity = DUPLICATE): RouteSketch {
+  const once = [row("orders"), row("invoices")];
+  return { ...RACE, route: "POST /orders", changes: { once, actual: [...once, row(table)] }, end: { identity } };
+}
+
+test("a race that does other harm with another pause is printed once, with both harms", () => {
+  const other = raceFor("invoices");
+  const sent = ["POST /orders #1", "POST /orders #1"];
+  const [cause, ...others] = causesOf(raceFor("orders"), { ...other, trial: { ...other.trial, sent } });
+  expect(others).toEqual([]);
+  expect(cause && otherHarmsOf(cause)).toHaveLength(1);
+});
+
+test("the figures of another kind of trial come with the name of that trial", () => {
+  const both = raceFor("orders", RACE_IN_ROUTE);
+  const actual = [...(both.changes?.actual ?? []), row("invoices")];
+  const [cause] = causesOf(raceFor("orders"), { ...both, changes: { ...both.changes, actual } });
+  expect(cause && otherHarmsOf(cause)).toEqual([`2 new rows in invoices, not 1 (with ${RACE_IN_ROUTE.name})`]);
 });
 
 test("a failure with a fault says why it has no script", () => {

@@ -38,6 +38,7 @@ import {
   partialKey,
   usedKey,
 } from "./repairs/keys.ts";
+import { lostRecord, unsavedRecord } from "./repairs/lost-records.ts";
 import { openTransactionRepair } from "./repairs/open-transaction.ts";
 import { doubleTakeover, expiredLease, readBesideWrite, releasedLock, unlockedRead } from "./repairs/races.ts";
 import { leftByRefusal, refusalAsError } from "./repairs/refusals.ts";
@@ -73,6 +74,7 @@ const RULES: Readonly<Record<FailedTrial["route"]["disturbance"], readonly Rule[
     finishedJobTaken,
     keyOfCredential,
     deletedKey,
+    lostRecord,
     recognisedRepeat,
     ignoredGuard,
     keysInMemory,
@@ -83,6 +85,7 @@ const RULES: Readonly<Record<FailedTrial["route"]["disturbance"], readonly Rule[
   race: [
     unlockedByLoser,
     deletedKey,
+    lostRecord,
     racingProviderKeys,
     expiredLease,
     releasedLock,
@@ -98,6 +101,7 @@ const RULES: Readonly<Record<FailedTrial["route"]["disturbance"], readonly Rule[
     doubleTakeover,
     unstableProviderKey,
     deletedKey,
+    lostRecord,
     blindRetry,
     repeatedByErrorPath,
     storedError,
@@ -108,15 +112,18 @@ const RULES: Readonly<Record<FailedTrial["route"]["disturbance"], readonly Rule[
     keyInRedis,
     keyBeforeWork,
     keyAfterWork,
+    unsavedRecord,
     swallowedError,
     severalTransactions,
     secondDatabase,
   ],
-  "other-request": [unscopedProviderKey, partialKey, usedKey, deletedKey],
+  "other-request": [unscopedProviderKey, partialKey, usedKey, deletedKey, lostRecord],
 };
 
 /** The rules for a trial that went wrong only in its final retry, which points to a lost or unsaved idempotency key. */
-const OF_FINAL_REPEAT: readonly Rule[] = [deletedKey, ignoredKeyError, keyInRedis, keyAfterWork];
+const OF_FINAL_REPEAT: readonly Rule[] = [deletedKey, lostRecord];
+/** The further ones after a fault. */
+const OF_UNSAVED_KEY: readonly Rule[] = [ignoredKeyError, keyInRedis, keyAfterWork, unsavedRecord];
 
 /** The rules whose pattern may show in any kind of trial. */
 const OF_RESPONSES: readonly Rule[] = [
@@ -127,7 +134,7 @@ const OF_RESPONSES: readonly Rule[] = [
   regeneratedResult,
 ];
 
-/** The rules for fuzzed sequences. The other fault rules assume that only the first request had a fault. */
+/** The rules for sequences of faults. The other fault rules assume that only the first request had a fault. */
 const OF_SEQUENCE: readonly Rule[] = [
   takeoverByOtherPayload,
   (seen) => (seen.violation.harm === "twice" ? expiredLease(seen) : undefined),
@@ -135,6 +142,7 @@ const OF_SEQUENCE: readonly Rule[] = [
   storedError,
   lastTakeover,
   deletedKey,
+  lostRecord,
 ];
 
 export function repairOf(seen: Seen): Repair | undefined {
@@ -155,9 +163,10 @@ export function repairOf(seen: Seen): Repair | undefined {
 }
 
 function rulesFor({ trial: { words, fault, plan }, route }: Seen): readonly Rule[] {
-  const isSequence = isGenerated(plan) && plan.kind === "fault" && plan.steps.length > 1;
+  const kills = plan?.steps.filter((step) => step.do === "fail" && step.fault.id === "kill") ?? [];
+  const isSequence = kills.length > 1 || (isGenerated(plan) && plan.kind === "fault" && plan.steps.length > 1);
   const ofTrial = isSequence ? OF_SEQUENCE : RULES[route.disturbance];
-  const rules = route.trial === words ? ofTrial : OF_FINAL_REPEAT.slice(0, fault ? undefined : 1);
+  const rules = route.trial === words ? ofTrial : [...OF_FINAL_REPEAT, ...(fault ? OF_UNSAVED_KEY : [])];
   // Skip `keyLifeRepair` for fuzzed trials.
   // It assumes that the route handles plain errors correctly, which the fuzzer has not checked.
   const ofKeyLife = isGenerated(plan) ? [] : [keyLifeRepair];

@@ -5,9 +5,10 @@ import { differenceInWords } from "../../model/run/state-changes.ts";
 import { AFTER_ALL_WORK } from "../../model/run/trial-identity.ts";
 import { isRaceForLimit } from "../../model/run/trial-plan.ts";
 import type { ReportedViolation } from "../../report/report.ts";
-import { followsFromRace } from "../../report/same-race.ts";
+import { followsFromRace, RACES } from "../../report/same-race.ts";
+import { isAt, isLasting, isSameActor } from "../../report/trace/timeline.ts";
 import { keyStatementsOf } from "./repairs/key-layer.ts";
-import type { Repair, Seen } from "./repairs/seen.ts";
+import { type Repair, type Seen, tablesOf } from "./repairs/seen.ts";
 import { staleCheckIn } from "./repairs/stale-check.ts";
 import { likelySource } from "./route-source.ts";
 import { codeOf } from "./step-at-fault.ts";
@@ -53,6 +54,7 @@ function isInSameKeyLayer(lead: Listed, other: Listed): boolean {
 export function followsFrom(one: Listed, other: Listed): boolean {
   if (one.violation.rule || other.violation.rule) return false;
   if (needsNoLease(one, other) || needsOnlyItsError(one, other)) return true;
+  if (seesHalfOfWork(one, other) || showsRaceInResponse(one, other)) return true;
   // A claim stops only requests with the same key.
   if (other.repair?.isWholeClaim || !followsFromRace(one.route, other.route)) return false;
   return !blameOtherTables(one, other);
@@ -92,6 +94,7 @@ export function haveOneCause(lead: Listed, other: Listed): boolean {
   if (ours.name === theirs.name || (ours.partners.includes(theirs.name) && theirs.partners.includes(ours.name)))
     return (
       theirs.places.some((one) => ours.places.includes(one)) ||
+      (otherRepair === undefined && areOneRace(lead, other)) ||
       (otherRepair !== undefined && repair?.facts.join() === otherRepair.facts.join())
     );
   const [ourLine, theirLine] = [lead, other].map((one) => innermost(likelySource(one, one.repair)));
@@ -147,6 +150,32 @@ function needsOnlyItsError(one: Listed, other: Listed): boolean {
     String([violation.harm, wrong.map(differenceInWords)]),
   );
   return one.wrong.length > 0 && ours === theirs;
+}
+
+/** Whether the rival of the race `one` reads a write that `other` tells the paused request to commit with its later ones. */
+function seesHalfOfWork(one: Listed, other: Listed): boolean {
+  if (one.repair || one.route.disturbance !== "race" || other.repair?.id !== "commit-writes-together") return false;
+  const code = codeOf(other, other.repair.about);
+  const early = one.statements.find(({ step }) => code !== undefined && codeOf(one, step) === code);
+  if (early === undefined || one.route.name !== other.route.name) return false;
+  const last = one.statements.findLast((write) => isLasting(write) && isSameActor(write, early)) ?? early;
+  const meanwhile = one.statements.filter(({ step }) => early.step.at < step.at && step.at < last.step.at);
+  return meanwhile.some((rival) => !isSameActor(rival, early) && isAt(early, tablesOf(rival)));
+}
+
+/** Whether `one` adds a fault to the failed race `other`, and only passes the data of that race on in a response. */
+function showsRaceInResponse(one: Listed, other: Listed): boolean {
+  const hasRace = one.route.identity?.hasDuplicate === true && other.route.identity?.family === "duplicate-race";
+  const isOfResponse = one.wrong.length === 0 && ["several-results", "other-body"].includes(one.violation.kind);
+  return hasRace && isOfResponse && !one.repair && other.wrong.length > 0 && one.route.name === other.route.name;
+}
+
+/** Whether the same two requests race in both trials, from either side and with any pause. */
+function areOneRace(one: Listed, other: Listed): boolean {
+  const [ours, theirs] = [one, other].map(({ route, trial }) =>
+    String([route.identity?.family, trial.story, trial.sent.toSorted()]),
+  );
+  return RACES.some((family) => family === one.route.identity?.family) && ours === theirs;
 }
 
 function isAfterAllWork({ trial }: Listed): boolean {

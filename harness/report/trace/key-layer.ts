@@ -25,6 +25,6 @@ export function keyLayerIn(deeds: readonly Deed[]): (deed: Deed) => boolean {
   };
 }
 
-function isClaim(text: string): boolean {
+export function isClaim(text: string): boolean {
   return /^insert ignore\b|^insert\b.* on (conflict|duplicate)\b|^setnx |^set .* nx\b/i.test(text);
 }

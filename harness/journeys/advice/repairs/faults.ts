@@ -1,6 +1,15 @@
 /** Suggests fixes for work that a fault leaves undone or half done. */
 
-import { isAt, isChange, isLasting, isRemoval, isSql, isWrite, note } from "../../../report/trace/timeline.ts";
+import {
+  isAt,
+  isChange,
+  isLasting,
+  isRemoval,
+  isSameActor,
+  isSql,
+  isWrite,
+  note,
+} from "../../../report/trace/timeline.ts";
 import { openBeside } from "../../../report/trace/transaction-notes.ts";
 import { ignoredErrorIn } from "../ignored-error.ts";
 import { redoneAfterError } from "../route-remarks.ts";
@@ -125,10 +134,10 @@ export function writeBesideTransaction({ deeds, statements, effects, fitsTransac
 }
 
 export function severalTransactions(seen: Seen): Repair | undefined {
-  const { first, last, fitsTransaction, route } = seen;
+  const { first, last, route } = seen;
   const { plan, end } = seen.trial;
   const [step] = plan?.steps ?? [];
-  if (!fitsTransaction || end.isInJob || step?.do !== "fail") return undefined;
+  if (end.isInJob || step?.do !== "fail") return undefined;
   const { id, at, isAfter } = step.fault;
   const stopsWrite =
     (at.kind === "write" || at.kind === "commit") && (id === "write-refused" || (id === "kill" && !isAfter));
@@ -144,6 +153,7 @@ export function severalTransactions(seen: Seen): Repair | undefined {
   const place = stopsWrite ? at.place : skipped;
   // If the client got a success, the service swallowed the error, and a single transaction alone would not fix that.
   if (place === undefined || kept === undefined || isFirstAccepted(seen)) return undefined;
+  if (!seen.fitsTransaction && !canJoin(seen, kept, errorAt)) return undefined;
   return {
     id: "commit-writes-together",
     about: kept.step,
@@ -151,6 +161,16 @@ export function severalTransactions(seen: Seen): Repair | undefined {
     text: `Run this statement and the write to ${place} in one transaction, on one connection. Otherwise a fault between them leaves one without the other.`,
     facts: [`${quoted(kept)} is committed, and the later write to ${place} is not.`],
   };
+}
+
+/** Whether a request with calls can still join two writes: only SQL is wrong, and no call lies between them. */
+function canJoin({ trial, wrong, deeds }: Seen, kept: Statement, errorAt: number): boolean {
+  const isOfSql =
+    wrong.length > 0 && wrong.every(({ change }) => change.kind !== "call" && !change.place.includes(":"));
+  const between = deeds.filter(
+    (one) => isSameActor(one, kept) && kept.step.at <= one.step.at && one.step.at <= errorAt,
+  );
+  return trial.hasOneDatabase === true && isOfSql && between.filter(isWrite).every(isSql);
 }
 
 /** Detects a partial write across two databases: one has committed, and the retry skips the write that failed in the other. */

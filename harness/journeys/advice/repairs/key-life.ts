@@ -3,8 +3,9 @@
  * If plain retries and errors pass, each has one likely cause.
  */
 import type { FaultForm } from "../../../model/run/fault-form.ts";
-import { isAt, isCall } from "../../../report/trace/timeline.ts";
-import type { Repair, Seen } from "./seen.ts";
+import { isAt, isCall, isLasting, isRemoval, isSameActor, isWrite } from "../../../report/trace/timeline.ts";
+import { keyStatementsOf } from "./key-layer.ts";
+import { isFirstAccepted, type Repair, type Seen } from "./seen.ts";
 
 type Words = Pick<Repair, "id" | "title" | "text">;
 
@@ -58,12 +59,30 @@ const REPAIRS = {
 
 export function keyLifeRepair(seen: Seen): Repair | undefined {
   const cause = causeOf(seen);
-  if (cause === undefined) return undefined;
+  if (cause === undefined || (cause === "deadlock" && !goesOnAfterRollback(seen))) return undefined;
   const { deeds, statements, trial } = seen;
   const call = deeds.find((one) => isCall(one) && isAt(one, [trial.fault?.place ?? ""]));
-  const about =
-    call ?? statements.find(({ step }) => step.hasFailed) ?? seen.last.find(({ step }) => step.kind === "write");
+  const ofKey = keyStatementsOf(seen).filter(isWrite);
+  const freed = cause === "disconnect" ? ofKey.find((one) => isRemoval(one) && isLasting(one)) : undefined;
+  const writes = seen.last.filter(({ step }) => step.kind === "write");
+  const saved = writes.find((one) => ofKey.includes(one)) ?? writes[0];
+  const about = freed ?? call ?? statements.find(({ step }) => step.hasFailed) ?? saved;
   return { ...REPAIRS[cause], facts: [], about: about?.step };
+}
+
+/**
+ * Whether the deadlock has undone earlier statements, and the request goes on without them. If it stops there, or has
+ * no transaction, the deadlock does the harm of any other error.
+ */
+function goesOnAfterRollback(seen: Seen): boolean {
+  const { statements } = seen;
+  const failed = statements.find(({ step }) => step.hasFailed);
+  if (failed === undefined) return false;
+  const { at, transaction } = failed.step;
+  const ofKey = keyStatementsOf(seen);
+  const later = statements.filter((one) => one.step.at > at && isSameActor(one, failed) && !ofKey.includes(one));
+  const hasUndone = statements.some(({ step }) => step.transaction === transaction && step.at < at);
+  return hasUndone && (isFirstAccepted(seen) || later.some(isLasting));
 }
 
 function causeOf({ trial: { plan, fault, end }, violation }: Seen): keyof typeof REPAIRS | undefined {

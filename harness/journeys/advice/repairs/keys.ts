@@ -12,9 +12,9 @@ import {
   rowsOf,
 } from "../../../report/trace/timeline.ts";
 import { claimSteps } from "./key-layer.ts";
-import { committedAt, quoted, type Repair, type Seen, type Statement, tablesOf } from "./seen.ts";
+import { committedAt, hasNoSuccess, quoted, type Repair, type Seen, type Statement, tablesOf } from "./seen.ts";
 
-const SCOPES = {
+export const SCOPES = {
   user: ["scope-by-caller", "make the user part of the key", "the id of the user or the tenant"],
   object: ["scope-by-resource", "make the user and the object part of the key", "the user and the whole path"],
   route: [
@@ -23,6 +23,16 @@ const SCOPES = {
     "the method, the path, and the user if there is one",
   ],
 } as const;
+
+export const KEY_IN_TRANSACTION = {
+  title: "commit the key and the effect in one transaction",
+  text: "Move this statement into the transaction of the work. A retry then finds both, or neither.",
+};
+
+export const KEY_IN_SQL = {
+  title: "store the key in SQL, in the transaction of the effect",
+  text: "Redis and SQL cannot commit together. Insert the key under a unique index with the effect, and replay the response from there. Redis can stay as a cache.",
+};
 
 export function partialKey({ violation: { kind }, trial, last }: Seen): Repair | undefined {
   if (kind !== "several-results" && !(["not-refused", "valid-request-refused"].includes(kind) && hasNewKey(trial)))
@@ -76,11 +86,9 @@ export function keyOfCredential({ trial, last }: Seen): Repair | undefined {
 /** Detects a refused or failed request that deletes the idempotency key of work that is already done. */
 export function deletedKey({ statements, effects, trial }: Seen): Repair | undefined {
   const [done, again] = [effects[0], effects.at(-1)];
-  const hasFailed = ({ makers }: Statement): boolean =>
-    makers.some(({ outcome }) => outcome.kind !== "responded" || outcome.status >= 400);
   const removal = statements.find((one) => {
     const deletesKey = one.step.hasKey && isRemoval(one) && isLasting(one);
-    const isOfFailedTry = hasFailed(one) && (isSql(one) || trial.fault === undefined);
+    const isOfFailedTry = hasNoSuccess(one) && (isSql(one) || trial.fault === undefined);
     return deletesKey && isOfFailedTry && one.step.at < (again?.step.at ?? 0);
   });
   const [retry] = again?.makers ?? [];
@@ -126,8 +134,7 @@ export function keyInRedis({ statements, first, effects, wrong, violation }: See
     key && {
       id: "commit-key-with-effect",
       about: key.step,
-      title: "store the key in SQL, in the transaction of the effect",
-      text: "Redis and SQL cannot commit together. Insert the key under a unique index with the effect, and replay the response from there. Redis can stay as a cache.",
+      ...KEY_IN_SQL,
       facts: [`Only Redis has the key, with ${quoted(key)}. The effect is committed in SQL, apart from it.`],
     }
   );
@@ -206,8 +213,7 @@ export function keyAfterWork({ first, last, effects, violation, fitsTransaction 
   return {
     id: "commit-key-with-effect",
     about: late.step,
-    title: "commit the key and the effect in one transaction",
-    text: "Move this statement into the transaction of the work. A retry then finds both, or neither.",
+    ...KEY_IN_TRANSACTION,
     facts: [`${quoted(done)} is committed apart from ${quoted(late)}, and the fault comes between them.`],
   };
 }

@@ -166,7 +166,7 @@ function inSql({ history, wrong: [worst], route, violation }: Seen, { kind, read
   if (kind === "absence" && fitsUniqueIndex(read))
     return {
       title: "let a unique constraint refuse the second row",
-      text: `Put a unique index on the columns of this check, and handle its conflict. A null conflicts with nothing. If no index fits: ${parent}`,
+      text: `Put a unique index on the columns of this check, and handle its conflict. The columns must not allow nulls, or the index lets copies in. If no index fits: ${parent}`,
     };
   if (hasNoRow || (missed.step.text.startsWith("insert") && kind !== "state" && kind !== "overwrite"))
     return {

@@ -108,7 +108,7 @@ export function unrecordedRequest(seen: Seen): Repair | undefined {
       ...(miss && { notes: [note(miss.step, () => `this finds nothing, because no statement has stored ${id}`)] }),
       title: `record ${id}, and skip the work if it is there`,
       text: [
-        `Insert ${id} under a unique index, first in ${transactionOf(seen)}. Go on only if it was new. A null conflicts with nothing.`,
+        `Insert ${id} under a unique index, first in ${transactionOf(seen)}. Go on only if it was new. Allow no null in its column.`,
         ...stepsOfNewKey(seen),
         onceBy === "event"
           ? "Acknowledge a known event with a success."

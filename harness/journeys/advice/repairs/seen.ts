@@ -70,6 +70,11 @@ export function isFirstAccepted({ trial, history: { attempts } }: Seen): boolean
   return trial.end.responses[earlier.length]?.reading === "success";
 }
 
+/** Whether the request that sent the statement has failed, or was refused. */
+export function hasNoSuccess({ makers }: Statement): boolean {
+  return makers.some(({ outcome }) => outcome.kind !== "responded" || outcome.status >= 400);
+}
+
 export function quoted({ step }: Statement): string {
   return `\`${shortStatement(step.text, QUOTED_CHARACTERS.wanted, QUOTED_CHARACTERS.most)}\``;
 }

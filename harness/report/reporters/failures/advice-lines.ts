@@ -38,10 +38,14 @@ export function factLines(cause: ToldCause): readonly Line[] {
 
 /** Names each harm of the cause that its headline leaves out, whichever trial has shown it. */
 export function otherHarmsOf({ lead, others }: ToldCause): readonly string[] {
-  const [, ...rest] = firstOfEach([lead, ...others].flatMap(harmsIn), ({ site }) => site);
-  return rest.map(({ site, text, hasFigures }, at) =>
-    hasFigures && at >= HARMS_WITH_FIGURES_MAX ? placeInWords(site) : text,
-  );
+  const all = [lead, ...others].flatMap((one) => harmsIn(one).map((harm) => ({ ...harm, trial: one.route?.identity })));
+  const [, ...rest] = firstOfEach(all, ({ site }) => site);
+  return rest.map(({ site, text, hasFigures, trial }, at) => {
+    if (hasFigures && at >= HARMS_WITH_FIGURES_MAX) return placeInWords(site);
+    // Another kind of trial expects other figures, which would be wrong for the steps that the report shows.
+    const isOfOtherKind = hasFigures && trial && trial.family !== lead.route?.identity?.family;
+    return isOfOtherKind ? `${text} (with ${trial.name})` : text;
+  });
 }
 
 function harmsIn(violation: ReportedViolation): readonly { site: string; text: string; hasFigures?: true }[] {
