@@ -61,7 +61,7 @@ import {
 } from "./repairs/responses.ts";
 import type { Repair, Seen } from "./repairs/seen.ts";
 import { racingFunctions } from "./repairs/stored-functions.ts";
-import { lastTakeover, takeoverByOtherPayload } from "./repairs/takeovers.ts";
+import { lastTakeover, takeoverByOtherPayload, unfinishedKey } from "./repairs/takeovers.ts";
 
 type Rule = (seen: Seen) => Repair | undefined;
 
@@ -170,5 +170,5 @@ function rulesFor({ trial: { words, fault, plan }, route }: Seen): readonly Rule
   // Skip `keyLifeRepair` for fuzzed trials.
   // It assumes that the route handles plain errors correctly, which the fuzzer has not checked.
   const ofKeyLife = isGenerated(plan) ? [] : [keyLifeRepair];
-  return [writeBesideTransaction, identityRepair, ...OF_RESPONSES, ...ofKeyLife, sweptClaim, ...rules];
+  return [unfinishedKey, writeBesideTransaction, identityRepair, ...OF_RESPONSES, ...ofKeyLife, sweptClaim, ...rules];
 }
