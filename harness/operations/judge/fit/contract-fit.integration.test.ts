@@ -73,5 +73,5 @@ test("no contract fits a service that ignores the header", async () => {
   const { report, stdout } = await (await serve({ header: "X-Other-Key" })).run();
   expect(report.fit?.best).toBeNull();
   expect(stdout).toMatch(/judged only harm[\s\S]*no published contract fits/);
-  expect(report.fit?.neutral.verdict).toBe("inconclusive");
+  expect(report.fit?.neutral.verdict).toBe("fail");
 });

@@ -73,7 +73,7 @@ export function contractFit(judgement: Judgement, own: Contract): ContractFit {
   const fitting = standings.filter(fits);
   // A run without promises sends no missing or malformed key, so a contract has fewer checks to pass.
   const close = fitting.length === 0 && isNeutral(own) ? standings.filter(isClose) : fitting;
-  const [best = null] = close.toSorted(byFit);
+  const [best = null] = ignoresKeys(judgement) ? [] : close.toSorted(byFit);
   return { harms, anyway, own: find(own), best, ietf: find(ietf07), neutral: find(neutral) };
 }
 
@@ -81,6 +81,12 @@ export function contractFit(judgement: Judgement, own: Contract): ContractFit {
 function failuresIn({ scenarios }: Judgement): readonly Violation[] {
   const failed = scenarios.flatMap(({ checks }) => checks).filter((check) => weight(check) === "fail");
   return failed.flatMap(({ verdict }) => (verdict.result === "fail" ? verdict.violations : []));
+}
+
+/** Whether a plain retry got a new object. Such a service keeps no contract, whatever else it does right. */
+function ignoresKeys(judgement: Judgement): boolean {
+  const scenarios = judgement.scenarios.filter(({ history }) => history.scenario.id === "retry-after-answer");
+  return failuresIn({ ...judgement, scenarios }).some(({ kind }) => kind === "several-results");
 }
 
 function harmsIn(judgement: Judgement): readonly Harm[] {

@@ -81,18 +81,19 @@ export function emptied(field: Leaf): Leaf {
 }
 
 /**
- * Bodies that the service may refuse. None if `--outcome none` forbids changed fields, or if the contract says what
- * happens to the key of an invalid request: another layer may refuse a guessed body, outside that promise.
+ * Bodies that the service may refuse. They change only the fields of `--outcome`, if given. There is none if the
+ * contract says what happens to the key of an invalid request: another layer may refuse a guessed body.
  */
 export function invalidCandidates(target: Target): readonly Variation[] {
   const { invalid, outcome } = operationOf(target);
   if (invalid !== undefined) return [invalid];
   const { objectsMax = Infinity, findsOutcome } = target.remote ?? {};
   const { validation } = target.contract.stored;
-  const mayChange = findsOutcome || Object.keys(outcome).length > 0;
   const isPromised = validation !== "undocumented" && validation.length === 1;
-  if (!mayChange || isPromised || objectsMax < INVALID_FROM_OBJECTS) return [];
+  if (isPromised || objectsMax < INVALID_FROM_OBJECTS) return [];
+  const named = Array.isArray(outcome) ? outcome : Object.keys(outcome);
   return outcomeCandidates(target)
+    .filter(({ pointer }) => findsOutcome || named.includes(pointer))
     .slice(0, 2)
     .map((field) => ({ raw: plainText(operationOf(withField(target, emptied(field)))) }));
 }
