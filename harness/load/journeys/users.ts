@@ -252,6 +252,7 @@ export class Users implements LoadClients {
     probe?.(!hasFailed, at - from);
     if (tally === null || is === "unsent") return answer;
     const ending = {
+      outcome,
       isError,
       isShed: wasShed,
       isSuccess: !isError && (is === "recorded" || (status > 0 && status < 400)),

@@ -244,6 +244,7 @@ export class Operation {
     if (this.step !== null && result !== "aborted") {
       const isError = result === "shed" || result === "failed" || (result === "refused" && kind !== "mismatch");
       meter.countRequest(this.step, name, at, latency, {
+        outcome,
         isError,
         isShed: result === "shed",
         isSuccess: result === "success",
