@@ -15,6 +15,7 @@ import { collect } from "../api/terminal/repeatable-options.ts";
 import { escaped } from "../core/escaped.ts";
 import { exitCodeOf } from "../core/exit.ts";
 import { shellWord } from "../core/shell-word.ts";
+import { isOfJourneys } from "../model/run/run-kind.ts";
 import { numberedFindings } from "../report/numbered.ts";
 import type { Report } from "../report/report.ts";
 import { resultOf } from "../report/reporters/failures/known-text.ts";
@@ -69,7 +70,7 @@ async function check(given: string, options: Options): Promise<void> {
 
 async function withKnownOfTarget({ report, judgement }: StoredRun, paths: Options["known"]): Promise<Report> {
   const known = await knownFiles(paths, await targetOfReport(report));
-  const hasRoutes = judgement?.history.run?.groupKinds?.includes("journey");
+  const hasRoutes = isOfJourneys(judgement?.history.run);
   return withKnown(judgement && known && hasRoutes ? reportOf(judgement, known) : report, known);
 }
 

@@ -2,13 +2,13 @@
 
 import { join } from "node:path";
 import { Argument, Command } from "commander";
+import { ALL_INVARIANTS } from "../api/judge/judge-run.ts";
 import { packageRoot } from "../api/package.ts";
 import { shownPath } from "../api/reports/shown-path.ts";
 import { loadScenarios, withJourney } from "../api/scenarios.ts";
 import { shippedTargets } from "../api/target/targets.ts";
 import { clientInvariants } from "../clients/judge/invariants/list.ts";
 import { contracts } from "../model/contracts/list.ts";
-import { invariants } from "../operations/judge/invariants/list.ts";
 import { type Promises, promiseLines, promisesOf } from "./output/promises.ts";
 
 interface Entry {
@@ -22,7 +22,7 @@ const KINDS = {
   scenarios: async (): Promise<Entry[]> =>
     withJourney(await loadScenarios()).map(({ id, requirement }) => ({ id, text: requirement })),
   invariants: async (): Promise<Entry[]> =>
-    invariants.map(({ id, statement, level }) => ({ id, text: `${level}: ${statement}` })),
+    ALL_INVARIANTS.map(({ id, statement, level }) => ({ id, text: `${level}: ${statement}` })),
   "client-invariants": async (): Promise<Entry[]> =>
     clientInvariants.client.map(({ id, statement, level }) => ({ id, text: `${level}: ${statement}` })),
   contracts: async (): Promise<Entry[]> =>

@@ -48,7 +48,7 @@ export function partOf({ journeys, ...whole }: TargetFile, written: unknown, ask
   if (part === "journeys") {
     const { deliveries: _, related: __, records: ___, ...shared } = whole;
     const callers = { anyone: { headers: {} } };
-    return { file: { ...shared, name, callers, operations: {}, journeys }, isRelated: true };
+    return { file: { ...shared, name, callers, operations: {}, journeys } };
   }
   if (part === "related") {
     const alone = [...operations.map(([one]) => one), ...Object.keys(deliveries)];

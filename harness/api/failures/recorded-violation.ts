@@ -3,13 +3,14 @@
  */
 
 import { Failure } from "../../core/fail.ts";
+import { INVARIANT_IDS } from "../../model/run/invariant.ts";
 import { isDescribedAsIn, type ReplaySettings } from "../../model/run/replay-settings.ts";
 import type { RouteChoice } from "../../model/run/route-choice.ts";
 import type { Scenario, Step } from "../../model/run/scenario.ts";
 import type { TestChoice } from "../../model/run/test-choice.ts";
 import type { TrialPlan } from "../../model/run/trial-plan.ts";
+import { hasTrials } from "../../model/target/related.ts";
 import type { DescribedTarget } from "../../model/target/target.ts";
-import { invariants } from "../../operations/judge/invariants/list.ts";
 import { batchScenario } from "../../operations/plan/sequence-batch.ts";
 import type { Report, ReportedViolation } from "../../report/report.ts";
 import { version } from "../package.ts";
@@ -55,7 +56,7 @@ export async function recordedViolation(path: string, id: string, again: GivenAg
     ? [batchScenario(violation.scenario, { purpose: "replay", sequences: violation.sequence.batch })]
     : await loadScenarios();
   const isKnown = withJourney(scenarios).some((one) => one.id === violation.scenario);
-  if (!isKnown || !invariants.some((invariant) => invariant.id === violation.invariant)) {
+  if (!isKnown || !INVARIANT_IDS.some((one) => one === violation.invariant)) {
     const what = isKnown ? `invariant ${violation.invariant}` : `scenario ${violation.scenario}`;
     throw new Failure("usage", `${path}: idemproof ${version} has no ${what}; the report is from ${report.version}`);
   }
@@ -64,7 +65,7 @@ export async function recordedViolation(path: string, id: string, again: GivenAg
   const notes = versionNotes(report);
   const scenario = scenarios.find((one) => one.id === violation.scenario);
   const tests = scenario && !violation.isOfJourney ? [scenario] : await routeChoiceOf(violation);
-  if (!target.isRelated || violation.isOfJourney) return { report, recipe, violation, tests, target, notes };
+  if (!hasTrials(target) || violation.isOfJourney) return { report, recipe, violation, tests, target, notes };
   // Drops the interleaving, because in a group it cannot be judged without the baseline trials.
   const { order: _, ...whole } = violation;
   const ofRecipe = groupRecipeOf(report, id, scenario);

@@ -4,6 +4,7 @@ import { resolve } from "node:path";
 import { Failure } from "../../core/fail.ts";
 import { ReportDirectory } from "../../history/report-directory.ts";
 import { type ShardStart, shardText } from "../../model/run/shard.ts";
+import { hasTrials } from "../../model/target/related.ts";
 import { unusedKnownNotes } from "../failures/known-reports.ts";
 import { withRepeatCalls } from "../failures/repeat-calls.ts";
 import { reportOf } from "../reports/run-report.ts";
@@ -69,7 +70,7 @@ export async function fuzzTarget(whole: TargetParts, given: FuzzChoices, observe
     journeyRoutes: texts && textsForJourneys(whole, texts),
     seed: sizeOf(choices).seed,
   };
-  const weightOf = ({ target }: TargetPart): number => (target.isRelated && !target.file.journeys ? GROUPS_WEIGHT : 1);
+  const weightOf = ({ target }: TargetPart): number => (target.isRelated ? GROUPS_WEIGHT : 1);
   const total = parts.reduce((sum, part) => sum + weightOf(part), 0);
   const run = (part: TargetPart, ofPart: PartObserver): Promise<FinishedRun> =>
     fuzzPart(part, { ...shared, budgetMs: budgetMs && (budgetMs * weightOf(part)) / total }, ofPart);
@@ -89,7 +90,7 @@ async function fuzzPart(
   await using _ = part.folder === undefined ? null : await ReportDirectory.claim(directory);
   const size = sizeOf(choices, false);
   const options = engineOptionsOf(part, choices, { size, directory, signal, progress });
-  const isNarrowed = choices.route !== undefined && !part.target.isRelated;
+  const isNarrowed = choices.route !== undefined && !hasTrials(part.target);
   const notes = isNarrowed
     ? [`--route left out all operations but ${Object.keys(part.target.file.operations).join(", ")}`]
     : [];

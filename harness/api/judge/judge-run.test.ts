@@ -14,8 +14,7 @@ function withoutTrials(facts: Partial<RouteFacts>) {
     .attempt({ operation: "A200", key: null }, 0, 20)
     .events()
     .map(
-      (event): Event =>
-        event.type === "run" ? { ...event, run: { ...event.run, isRelated: true, groupKinds: ["journey"] } } : event,
+      (event): Event => (event.type === "run" ? { ...event, run: { ...event.run, groupKinds: ["journey"] } } : event),
     )
     .toSpliced(-2, 0, { type: "related", at: 30_000, scenario: SCENARIO, group });
   return judgeRun(historyOf(events)).scenarios[0];

@@ -7,12 +7,10 @@ import type { WatchedTables } from "../../model/run/footprint.ts";
 import type { History, RunHistory } from "../../model/run/history.ts";
 import { combine } from "../../model/run/invariant.ts";
 import { gapsIn } from "../../model/run/watch-gaps.ts";
-import { invariantsOfRun } from "../../operations/judge/applicable.ts";
-import { invariants } from "../../operations/judge/invariants/list.ts";
 import { joinedProof } from "../../operations/judge/proof/joined-proof.ts";
 import { concludeSearch } from "../../operations/judge/search.ts";
 import { joinedExperiments } from "../../operations/judge/trials/minimised.ts";
-import { runReasons } from "../judge/judge-run.ts";
+import { invariantsIn, runReasons } from "../judge/judge-run.ts";
 
 export interface Joining {
   /** The first history provides the facts of the run. */
@@ -39,7 +37,7 @@ export function joined({ histories, scenarios, hasFailed, proofs, ...given }: Jo
     result: hasFailed ? "fail" : combine(reasons.length > 0 ? ["inconclusive"] : results),
     reasons,
     scenarios,
-    invariants: invariantsOfRun(whole.run, invariants).map((invariant) => overall(invariant, scenarios)),
+    invariants: invariantsIn(whole).map((invariant) => overall(invariant, scenarios)),
     ...(!hasFailed &&
       proofs.some(({ proof }) => proof !== undefined) && {
         proof: joinedProof(proofs.flatMap(({ proof = [] }) => proof)),

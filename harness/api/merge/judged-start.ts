@@ -6,6 +6,7 @@ import { selectsNoRoute } from "../../journeys/judge/selection-reasons.ts";
 import type { Judgement } from "../../model/judging/judgement.ts";
 import { isKeyCheck } from "../../model/run/contract-checks.ts";
 import type { Progress } from "../../model/run/progress.ts";
+import { isOfJourneys } from "../../model/run/run-kind.ts";
 import type { ShardStart } from "../../model/run/shard.ts";
 import type { Report } from "../../report/report.ts";
 import { judgedFile } from "../judge/judged-file.ts";
@@ -48,7 +49,7 @@ export async function judgedStart(
   }
   const { ending, damage, run } = judgement.history;
   if (
-    run?.groupKinds?.includes("journey") &&
+    isOfJourneys(run) &&
     judgement.scenarios.some(({ history }) => history.scenario.skipped !== null && !isKeyCheck(history))
   ) {
     const lacksTime = saved?.scenarios.some(({ skipKind }) => skipKind === "no-time");

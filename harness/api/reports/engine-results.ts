@@ -11,6 +11,7 @@ import { guessedKeyQuestions } from "../../model/judging/guessed-keys.ts";
 import { type Judgement, overall } from "../../model/judging/judgement.ts";
 import { newQuestions } from "../../model/run/base-comparison.ts";
 import { hasRoutes, routeGroupsIn } from "../../model/run/route-group.ts";
+import { isOfJourneys } from "../../model/run/run-kind.ts";
 import { operationFindings } from "../../operations/report/failures/causes.ts";
 import { operationQuestions } from "../../operations/report/remarks/make-watched.ts";
 import { operationRows } from "../../operations/report/scorecard/operation-rows.ts";
@@ -26,7 +27,7 @@ type ReportedCause = Findings["causes"][number];
 
 /** In a run of journeys, the engine of operations judges only the scenarios that check keys against their contract. */
 export function allFindings(judgement: Judgement, isKnown?: IsKnown): Findings {
-  if (!isOfJourneys(judgement)) return withTraces(operationFindings(judgement), judgement.history);
+  if (!isOfJourneys(judgement.history.run)) return withTraces(operationFindings(judgement), judgement.history);
   const checks = judgement.scenarios.flatMap(({ history, checks }) => (hasRoutes(history) ? checks : []));
   const ofTrials = routeFindings(checks, isKnown, judgement.history.against);
   const scenarios = judgement.scenarios.filter(({ history }) => !hasRoutes(history));
@@ -58,16 +59,12 @@ export function allQuestions(judgement: Judgement): readonly Warning[] {
 
 /** `report` is complete, except for its table of routes. */
 export function allRows(judgement: Judgement, report: Report): readonly ReportedRoute[] {
-  if (!isOfJourneys(judgement)) return operationRows(judgement, report);
+  if (!isOfJourneys(judgement.history.run)) return operationRows(judgement, report);
   const groups = routeGroupsIn(judgement.history.scenarios);
   return [
     ...groups.map((group) => withKeyChecks(rowOf(group, groups, report), group, judgement)),
     ...groups.flatMap(lostRows),
   ];
-}
-
-function isOfJourneys({ history }: Judgement): boolean {
-  return history.run?.groupKinds?.includes("journey") ?? false;
 }
 
 /** Splits a cause into known and new violations, so that a known one cannot hide a new one. */

@@ -4,7 +4,7 @@ import { warn } from "../../core/warning.ts";
 import { KEYLESS_KINDS } from "../../model/run/related.ts";
 import type { Scenario } from "../../model/run/scenario.ts";
 import { isOfScenarios, type TestChoice } from "../../model/run/test-choice.ts";
-import { groupOutlinesOf, groupsText, isKeyless } from "../../model/target/related.ts";
+import { groupOutlinesOf, groupsText, hasTrials, isKeyless } from "../../model/target/related.ts";
 import type { Target } from "../../model/target/target.ts";
 import { runsGroups } from "../../operations/plan/trials/related.ts";
 import type { ChosenTests } from "./chosen-tests.ts";
@@ -12,6 +12,7 @@ import type { ChosenTests } from "./chosen-tests.ts";
 type Parts<Part> = readonly [Part, ...Part[]];
 
 export function scenariosOfPart({ file, isRelated }: Target, all: readonly Scenario[]): readonly Scenario[] {
+  if (file.journeys) return [];
   const kinds = groupOutlinesOf(file).map(({ kind }) => kind);
   if (isRelated) return all.filter((scenario) => runsGroups(scenario, kinds));
   // Skips the scenarios of groups here. Only a receiver of deliveries has other work in them.
@@ -49,8 +50,8 @@ export function withoutGroups<Part extends { readonly target: Target }>(
   parts: Parts<Part>,
   command: string,
 ): Parts<Part> {
-  const [first, ...others] = parts.filter(({ target }) => !target.isRelated);
-  const [related] = parts.flatMap(({ target }) => (target.isRelated ? target : []));
+  const [first, ...others] = parts.filter(({ target }) => !hasTrials(target));
+  const [related] = parts.flatMap(({ target }) => (hasTrials(target) ? target : []));
   if (related === undefined) return parts;
   if (first === undefined) throw onlyGroups(related, command);
   const text = `\`${command}\` does not test ${groupsText(groupOutlinesOf(related.file))}: \`idemproof run\` does`;
@@ -71,7 +72,7 @@ export function withoutJourneys<Part extends { readonly target: Target }>(parts:
 
 /** Throws if the target has only groups without keys, for a command that needs keys. */
 export function checkHasKeys(target: Target, command: string): void {
-  if (target.isRelated && groupOutlinesOf(target.file).every(({ kind }) => isKeyless(kind)))
+  if (hasTrials(target) && groupOutlinesOf(target.file).every(({ kind }) => isKeyless(kind)))
     throw onlyGroups(target, command);
 }
 

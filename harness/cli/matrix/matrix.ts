@@ -2,6 +2,7 @@
 
 import { join, resolve } from "node:path";
 import { Command } from "commander";
+import { ALL_INVARIANTS } from "../../api/judge/judge-run.ts";
 import { version } from "../../api/package.ts";
 import { writeReportFiles } from "../../api/reports/report-files.ts";
 import { reportOf } from "../../api/reports/run-report.ts";
@@ -16,7 +17,6 @@ import { exitCodeOf, exitCodes } from "../../core/exit.ts";
 import { Failure } from "../../core/fail.ts";
 import { emptyOf, ReportDirectory } from "../../history/report-directory.ts";
 import { withoutEnvironment } from "../../model/target/secrets.ts";
-import { invariants } from "../../operations/judge/invariants/list.ts";
 import { columnOf } from "../../operations/report/matrix-column.ts";
 import { type Column, matrixOf } from "../../report/matrix/matrix.ts";
 import { matrixMarkdown } from "../../report/reporters/matrix/matrix-markdown.ts";
@@ -104,7 +104,7 @@ async function runColumn(one: NamedTarget, options: MatrixRunOptions): Promise<{
 }
 
 async function deliver(columns: readonly Column[], directory: string, { json }: Options): Promise<void> {
-  const matrix = matrixOf(columns, invariants, version);
+  const matrix = matrixOf(columns, ALL_INVARIANTS, version);
   const files = { "matrix.json": `${JSON.stringify(matrix, null, 2)}\n`, "matrix.md": matrixMarkdown(matrix) };
   await writeReportFiles(directory, files);
   await writeJobSummary(files["matrix.md"]);

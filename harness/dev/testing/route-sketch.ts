@@ -83,9 +83,7 @@ function judgementWith(
     .events()
     .map(
       (event): Event =>
-        event.type === "run"
-          ? { ...event, run: { ...event.run, isRelated: true, groupKinds: ["journey"], untested } }
-          : event,
+        event.type === "run" ? { ...event, run: { ...event.run, groupKinds: ["journey"], untested } } : event,
     )
     .map(
       (event): Event =>

@@ -127,7 +127,6 @@ const NOT_SIMULATED = [
   "once-per-object",
   "each-item-once",
   "race-ends-as-sequence",
-  "ends-as-clean-sequence",
   "totals-count-once",
   "refusal-is-true",
   "one-downstream-operation",

@@ -5,6 +5,7 @@
 import { type Event, HISTORY_FORMAT, type RunFacts } from "../../model/run/event.ts";
 import type { RunHistory } from "../../model/run/history.ts";
 import type { RelatedGroup } from "../../model/run/related.ts";
+import { isOfJourneys } from "../../model/run/run-kind.ts";
 import { skipKindIn, watchGapsIn, withAgain } from "../../model/run/upgrade/sentences.ts";
 import { Credentials, withSignatureAge, withSignatureLifetimes } from "./attempts.ts";
 import type { Lacking } from "./lacking.ts";
@@ -90,8 +91,10 @@ export class Format1Upgrade {
 
 function upgradedRun(run: RunFacts): RunFacts {
   const { recipe } = run;
+  // Format 1 stores a journey as a kind of related group.
+  const { isRelated: _, ...ofJourneys } = run;
   return {
-    ...withSignatureLifetimes(run),
+    ...withSignatureLifetimes(isOfJourneys(run) ? ofJourneys : run),
     ...(recipe && { recipe: { ...recipe, command: withAgain(recipe.command) } }),
   };
 }

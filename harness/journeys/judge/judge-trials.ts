@@ -22,6 +22,7 @@ import { type Check, standingCheck } from "../../model/judging/check.ts";
 import type { History, RunHistory } from "../../model/run/history.ts";
 import {
   checkSafely,
+  excusedSkip,
   JOURNEY_INVARIANT,
   type Verdict,
   type Violation,
@@ -29,7 +30,7 @@ import {
   violation,
 } from "../../model/run/invariant.ts";
 import { type KeyClass, noCounts, OF_HARMS, type Reconciliation } from "../../model/run/reconciliation.ts";
-import { type RouteGroup, routeGroupsIn } from "../../model/run/route-group.ts";
+import { hasRoutes, type RouteGroup, routeGroupsIn } from "../../model/run/route-group.ts";
 import { routeProof } from "./route-violation.ts";
 import { routeObstacles } from "./scorecard.ts";
 import { type WeighedTrial, weighedTrials } from "./weighed-trials.ts";
@@ -39,11 +40,11 @@ export interface TrialViolation extends Violation {
   readonly failed: WeighedTrial;
 }
 
-const invariant = { ...JOURNEY_INVARIANT, check: verdictOn };
+export const journeyInvariant = { ...JOURNEY_INVARIANT, check: verdictOn };
 
 /** Judges the trials of all routes. `history` is the scenario of `run` that has them. */
 export function judgeTrials(history: History, run: RunHistory): Check {
-  return standingCheck(invariant, history, checkSafely(invariant, history), run);
+  return standingCheck(journeyInvariant, history, checkSafely(journeyInvariant, history), run);
 }
 
 export function violationsIn({ verdict }: Check): readonly TrialViolation[] {
@@ -55,6 +56,7 @@ export function isOfTrial(violation: Violation): violation is TrialViolation {
 }
 
 function verdictOn(history: History): Verdict {
+  if (!hasRoutes(history)) return excusedSkip("no route was tested", "no-such-group");
   const attempts = grouped(history.attempts, ({ attempt }) => attempt.reference);
   const trials = sentTrials(history);
   const violations = trials.flatMap((failed): TrialViolation | [] => {

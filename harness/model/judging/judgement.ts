@@ -80,6 +80,23 @@ export interface Doubt {
   readonly attempts: number;
 }
 
+/** A scenario that was left out, or that ended early, cannot pass. */
+export function skipped(history: History): ScenarioVerdict {
+  return {
+    history,
+    result: history.scenario.isLacking ? "inconclusive" : "skip",
+    reasons: [history.scenario.skipped ?? ""],
+    excuse: null,
+    notes: [],
+    abandoned: [],
+    excused: new Map(),
+    checks: [],
+    doubts: [],
+    reconciliation: null,
+    tellsReplays: null,
+  };
+}
+
 /** `given` are the reasons why the run as a whole is inconclusive. */
 export function judgementOf(
   history: RunHistory,

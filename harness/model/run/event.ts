@@ -83,7 +83,7 @@ export interface RunFacts {
   readonly isReceiver?: true;
   /** The run tests only groups of related messages. */
   readonly isRelated?: true;
-  /** The kinds of the run's groups of related messages. */
+  /** The kinds of the run's groups of related messages. A run of journeys has only `journey`. */
   readonly groupKinds?: readonly GroupKind[];
   /** Only for journeys: the target file names an idempotency contract, so routes with a key are checked against it. */
   readonly checksContract?: true;

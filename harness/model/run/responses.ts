@@ -12,6 +12,7 @@ import { INVALID_STATUSES } from "../target/target-operation.ts";
 import { isKeyCheck } from "./contract-checks.ts";
 import type { EndpointFacts } from "./event.ts";
 import type { History, KeyGroup, Recorded } from "./history.ts";
+import { isOfJourneys } from "./run-kind.ts";
 import { RETENTION_END_SHARE, UNANSWERED_WORK_MS } from "./tolerances.ts";
 
 /** A recorded attempt that got a response. */
@@ -42,9 +43,9 @@ export function hasResponse(recorded: Recorded): recorded is RecordedResponse {
 }
 
 export function endpointOf(history: History, recorded: Recorded): EndpointFacts {
-  const { endpoints, groupKinds } = history.run;
+  const { run } = history;
   const facts =
-    endpoints[recorded.attempt.endpoint] ?? (groupKinds?.includes("journey") ? routeOf(history, recorded) : undefined);
+    run.endpoints[recorded.attempt.endpoint] ?? (isOfJourneys(run) ? routeOf(history, recorded) : undefined);
   if (facts === undefined) throw new Error(`the history does not describe the endpoint ${recorded.attempt.endpoint}`);
   return facts;
 }

@@ -113,6 +113,11 @@ export function groupOutlinesOf(file: Parameters<typeof webhooksOf>[0] & FileWit
   ];
 }
 
+/** Whether this part of a target file has groups or journeys. Both play one trial at a time, against a baseline. */
+export function hasTrials({ file, isRelated }: { readonly file: FileWithGroups; readonly isRelated?: true }): boolean {
+  return isRelated === true || file.journeys !== undefined;
+}
+
 const PLURALS: Readonly<Record<GroupKind, string>> = {
   same: "related messages",
   inOrder: "related messages",

@@ -3,7 +3,6 @@
  * user-defined rules with other runs.
  */
 
-import { isKeyCheck, RESPONSE_INVARIANTS } from "../../model/run/contract-checks.ts";
 import type { RunFacts } from "../../model/run/event.ts";
 import type { History } from "../../model/run/history.ts";
 import type { Invariant, InvariantId } from "../../model/run/invariant.ts";
@@ -12,39 +11,27 @@ import type { GroupKind } from "../../model/target/related.ts";
 import { AT_ANY_LOAD } from "./overload.ts";
 
 const OF_MESSAGES: readonly InvariantId[] = ["same-fact-counts-once", "any-order-same-state", "equal-times-same-state"];
-const OF_GROUPS: Readonly<Record<GroupKind, readonly string[]>> = {
+const OF_GROUPS: Readonly<Partial<Record<GroupKind, readonly string[]>>> = {
   same: OF_MESSAGES,
   inOrder: OF_MESSAGES,
   once: ["once-per-object"],
   scheduled: ["each-item-once"],
   race: ["race-ends-as-sequence"],
-  journey: ["ends-as-clean-sequence"],
-} satisfies Record<GroupKind, readonly InvariantId[]>;
+} satisfies Record<Exclude<GroupKind, "journey">, readonly InvariantId[]>;
 
 export const UNTESTED_ORDER =
   "an old message after newer ones took effect once, but no two were about one object (related.<name>.inOrder)";
 
 export function invariantsOfRun(run: RunFacts | null, invariants: readonly Invariant[]): readonly Invariant[] {
-  const ofGroups = (run?.groupKinds ?? ["same"]).flatMap((kind) => OF_GROUPS[kind]);
-  const own = [...ofGroups, ...(run?.checksContract ? RESPONSE_INVARIANTS : [])];
+  const own = (run?.groupKinds ?? ["same"]).flatMap((kind) => OF_GROUPS[kind] ?? []);
   const endpoints = Object.values(run?.endpoints ?? {});
   const isKeylessLoad = endpoints.length > 0 && endpoints.every(({ keylessContract }) => keylessContract);
   return invariants.filter(({ id }) => {
-    // A journey checks the rules in each trial, as a part of its own invariant.
-    if (id === "owner-rules-hold") return run?.rules !== undefined && String(run.groupKinds) !== "journey";
+    if (id === "owner-rules-hold") return run?.rules !== undefined;
     if (id === "failure-is-refunded") return endpoints.some(({ isCompensated }) => isCompensated);
     if (isKeylessLoad) return AT_ANY_LOAD.includes(id);
     return run?.isRelated ? own.includes(id) : !Object.values(OF_GROUPS).flat().includes(id);
   });
-}
-
-/**
- * In a journey, key-based invariants apply only to the contract checks, because its trials reuse one key many times.
- */
-export function invariantsOfScenario(history: History, invariants: readonly Invariant[]): readonly Invariant[] {
-  const all = invariantsOfRun(history.run, invariants);
-  if (!history.run.checksContract) return all;
-  return all.filter(({ id }) => OF_GROUPS.journey.includes(id) !== isKeyCheck(history));
 }
 
 /**

@@ -22,8 +22,6 @@ export type Exhaustion = ReadonlySet<string>;
 const RANDOM_KEY = new RegExp(`^(${UUID}|[0-9a-f]{16,32})$`);
 
 export function refusalsOfNewOperations(history: History): readonly string[] {
-  // Each trial of a journey restores a checkpoint, so it uses up no quota.
-  if (history.run.groupKinds?.includes("journey")) return [];
   // Keeps operations that the provider refused on its own, because its balance may be used up too.
   const undeclined = plainOperations(history).filter(({ reference }) => !hasDeclinedCall(history, reference));
   return undeclined.flatMap(({ attempts: [first, second] }) => {

@@ -19,19 +19,13 @@ export function judge(recorded: RunHistory, invariants: readonly Invariant[], on
   return announced(judgeQuietly(recorded, invariants, onShare));
 }
 
-/** Like `judge`, but does not announce the verdict. Use it for any verdict other than the run's own. */
-export function judgeQuietly(recorded: RunHistory, invariants: readonly Invariant[], onShare?: OnShare): Judgement {
-  const { history, scenarios, reasons } = judgeOperations(recorded, invariants, onShare);
-  const all = [...incompleteReasons(history, scenarios), ...operationReasons(history, scenarios), ...reasons];
-  return judgementOf(history, scenarios, all, invariantsOfRun(history.run, invariants));
-}
-
-/** Returns each scenario's verdict, the history with its analysed writes, and why a search or rule is inconclusive. */
-export function judgeOperations(
+/** Like `judge`, but does not announce the verdict. `given` has further reasons that prevent a pass. */
+export function judgeQuietly(
   recorded: RunHistory,
   invariants: readonly Invariant[],
   onShare?: OnShare,
-): Pick<Judgement, "history" | "scenarios" | "reasons"> {
+  given: readonly string[] = [],
+): Judgement {
   const tallied = withFootprints(withTrials(recorded));
   const judged = judgeScenarios(tallied, invariants, new Set(), onShare);
   const { scenarios, reasons } = concludeSearch(judged);
@@ -39,7 +33,14 @@ export function judgeOperations(
     tallied,
     scenarios.flatMap(({ doubts }) => doubts),
   );
-  return { history, scenarios, reasons: [...reasons, ...unjudgedRowReasons(judged)] };
+  const all = [
+    ...incompleteReasons(history, scenarios),
+    ...operationReasons(history, scenarios),
+    ...given,
+    ...reasons,
+    ...unjudgedRowReasons(judged),
+  ];
+  return judgementOf(history, scenarios, all, invariantsOfRun(history.run, invariants));
 }
 
 /**
@@ -56,7 +57,7 @@ export function judgeScenarios(
   const judgeOne = (history: History, index: number): ScenarioVerdict => {
     const shareAt = (part: number): void => onShare?.((index + part) / scenarios.length);
     for (const refusal of refusalsOfNewOperations(history)) exhaustion.add(refusal);
-    const verdict = judgeScenario(history, invariants, run, exhaustion, shareAt);
+    const verdict = judgeScenario(history, invariantsOfRun(history.run, invariants), run, exhaustion, shareAt);
     history.putAway();
     return verdict;
   };

@@ -2,7 +2,7 @@
 
 import { counted } from "../../core/counted.ts";
 import { type Check, inconclusiveReasons, standingCheck, unrunCheckReason, weight } from "../../model/judging/check.ts";
-import type { ScenarioVerdict } from "../../model/judging/judgement.ts";
+import { type ScenarioVerdict, skipped } from "../../model/judging/judgement.ts";
 import { isKeyCheck } from "../../model/run/contract-checks.ts";
 import type { History, RunHistory } from "../../model/run/history.ts";
 import { checkSafely, combine, type Invariant } from "../../model/run/invariant.ts";
@@ -10,7 +10,7 @@ import type { Reconciliation } from "../../model/run/reconciliation.ts";
 import type { Reason } from "../../model/run/repeat.ts";
 import { isAccepted } from "../../model/run/responses.ts";
 import { isWorkFault } from "../../model/run/work.ts";
-import { invariantsOfScenario, untestedOrder } from "./applicable.ts";
+import { untestedOrder } from "./applicable.ts";
 import { hasFailedRead } from "./evidence/calls/failed-read.ts";
 import { excusedCounts } from "./evidence/excuses/excuses.ts";
 import { refusalNotes } from "./evidence/excuses/refusals.ts";
@@ -33,6 +33,7 @@ import { openRepeatsIn } from "./work-questions.ts";
 
 export type OnShare = (share: number) => void;
 
+/** `invariants` are those that apply to the run. */
 export function judgeScenario(
   history: History,
   invariants: readonly Invariant[],
@@ -42,17 +43,15 @@ export function judgeScenario(
 ): ScenarioVerdict {
   const { scenario } = history;
   if (scenario.skipped !== null && history.attemptCount === 0) return skipped(history);
-  const checked = invariantsFor(history, invariantsOfScenario(history, invariants)).map(
-    (invariant, index, all): Check => {
-      onShare(index / all.length);
-      const found = withoutExhaustion(
-        history,
-        exhaustion,
-        withoutLateExecutions(history, withoutUnsentKeys(history, invariant, checkSafely(invariant, history))),
-      );
-      return standingCheck(invariant, history, found, run);
-    },
-  );
+  const checked = invariantsFor(history, invariants).map((invariant, index, all): Check => {
+    onShare(index / all.length);
+    const found = withoutExhaustion(
+      history,
+      exhaustion,
+      withoutLateExecutions(history, withoutUnsentKeys(history, invariant, checkSafely(invariant, history))),
+    );
+    return standingCheck(invariant, history, found, run);
+  });
   const checks = withoutConsequences(scenario.isCutShort ? checked.filter(holdsWithoutTheEnd) : checked);
   if (scenario.isCutShort && !checks.some((one) => weight(one) === "fail")) return skipped(history);
   return scenarioVerdict(history, checks, exhaustion);
@@ -110,23 +109,6 @@ export function scenarioVerdict(
     reconciliation,
     tellsReplays: history.related === undefined ? tellsReplays(history) : null,
     hasSeveralIds: result === "pass" && hasSeveralIds(history),
-  };
-}
-
-/** A scenario that was left out, or that ended early, cannot pass. */
-export function skipped(history: History): ScenarioVerdict {
-  return {
-    history,
-    result: history.scenario.isLacking ? "inconclusive" : "skip",
-    reasons: [history.scenario.skipped ?? ""],
-    excuse: null,
-    notes: [],
-    abandoned: [],
-    excused: new Map(),
-    checks: [],
-    doubts: [],
-    reconciliation: null,
-    tellsReplays: null,
   };
 }
 

@@ -5,6 +5,7 @@
 
 import type { StageName } from "../../model/run/event.ts";
 import type { Scenario } from "../../model/run/scenario.ts";
+import { hasTrials } from "../../model/target/related.ts";
 import type { Target } from "../../model/target/target.ts";
 import { speaksOfWork } from "../../model/target/target-work.ts";
 import { type Backends, serversIn } from "../../service/backend.ts";
@@ -64,7 +65,7 @@ function faultyEnvironmentsMax({ file }: Target, { takesTurns, interleavings }: 
 function stageNames(target: Target, scenarios: readonly EnvironmentNeeds[], faultyMax: number): readonly StageName[] {
   // Use one environment. On a shared broker, two would consume each other's messages. A group of related requests must
   // not overlap with other requests.
-  if (usesGivenBroker(target.file) || target.isRelated) return ["faulty-1"];
+  if (usesGivenBroker(target.file) || hasTrials(target)) return ["faulty-1"];
   const faulty = scenarios.filter((scenario) => scenario.faulty);
   // All scenarios with network faults run in one environment, so they count as one.
   const useful = Math.min(faulty.length, faulty.filter(({ usesLinks }) => !usesLinks).length + 1);

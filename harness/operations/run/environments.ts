@@ -6,6 +6,7 @@
 import { join } from "node:path";
 import type { StageName } from "../../model/run/event.ts";
 import type { Progress } from "../../model/run/progress.ts";
+import { hasTrials } from "../../model/target/related.ts";
 import { newCallsOf, type Target } from "../../model/target/target.ts";
 import type { Backends } from "../../service/backend.ts";
 import { usesGivenBroker } from "../../service/broker/rabbitmq.ts";
@@ -171,9 +172,9 @@ export async function openEnvironments(
 }
 
 /** The proxies that at least one environment needs. With `needsProxy`, every environment gets the store proxy. */
-export function proxiesOf({ file, isRelated }: Target, scenarios: readonly EnvironmentNeeds[], isPlain = false) {
+export function proxiesOf(target: Target, scenarios: readonly EnvironmentNeeds[], isPlain = false) {
   const apart = scenarios.filter(({ faulty }) => faulty);
-  const needsProxy = isRelated === true || (!isPlain && Object.values(file.operations).some(needsStatements));
+  const needsProxy = hasTrials(target) || (!isPlain && Object.values(target.file.operations).some(needsStatements));
   const usesStoreProxy = needsProxy || apart.some((scenario) => scenario.usesStoreProxy);
   return { usesLinks: apart.some((scenario) => scenario.usesLinks), needsProxy, usesStoreProxy };
 }

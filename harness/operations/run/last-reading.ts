@@ -3,6 +3,7 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { settleAll } from "../../core/settle-all.ts";
 import type { TableReading } from "../../model/run/writes.ts";
+import { hasTrials } from "../../model/target/related.ts";
 import { awaitCalls } from "./record-calls.ts";
 import { recordSpending } from "./remote/created.ts";
 import { recordSettledRules } from "./rules/record-rules.ts";
@@ -18,8 +19,8 @@ export async function readGroundTruth(stage: Stage, { waitsForBusyTables = true 
   try {
     // Skip the read in an interrupted run, because it would wait for the effects to stop changing.
     if (signal.aborted) return;
-    // Groups of related requests have already read their own effects.
-    if (!target.isRelated) await readEffects(stage, waitsForBusyTables);
+    // Groups and journeys have already read their own effects.
+    if (!hasTrials(target)) await readEffects(stage, waitsForBusyTables);
     await recordSettledRules(stage);
   } catch (error) {
     if (!signal.aborted) throw error;

@@ -9,7 +9,7 @@ import { SIGNATURE_VALID_MS } from "../../model/run/tolerances.ts";
 import type { Contract } from "../../model/target/contract.ts";
 import { lacksContract } from "../../model/target/harm-only.ts";
 import { contractOfJourney } from "../../model/target/journeys.ts";
-import { groupOutlinesOf, memberNamesOf } from "../../model/target/related.ts";
+import { groupOutlinesOf, hasTrials, memberNamesOf } from "../../model/target/related.ts";
 import { needsEffects } from "../../model/target/responses-only.ts";
 import { redacted } from "../../model/target/secrets.ts";
 import { lifetimeOf } from "../../model/target/signature.ts";
@@ -90,8 +90,9 @@ export function runFactsOf(stage: Stage, options: FactsOptions): RunFacts {
     ...(running.dependencies?.plans.lesson && { dependencies: running.dependencies.facts }),
     ...running.rights?.facts,
     ...(notes.length > 0 && { notes: notes.map((note) => redacted(note, secrets)) }),
-    ...(target.isRelated
-      ? { isRelated: true as const, groupKinds: [...new Set(groupOutlinesOf(file).map(({ kind }) => kind))] }
+    ...(target.isRelated && { isRelated: true }),
+    ...(hasTrials(target)
+      ? { groupKinds: [...new Set(groupOutlinesOf(file).map(({ kind }) => kind))] }
       : file.deliveries && !target.deliveryContract && receiverFactsOf(file)),
     ...(Object.values(file.journeys ?? {}).some((one) => contractOfJourney(target, one)) && { checksContract: true }),
     ...(file.untested?.length && { untested: file.untested.map((route) => redacted(route, secrets)) }),
@@ -100,8 +101,8 @@ export function runFactsOf(stage: Stage, options: FactsOptions): RunFacts {
     ...(file.contract.leaseMs === "never" && { hasNoLease: true as const }),
     ...(file.work?.comesBackMs !== undefined && { comesBackMs: file.work.comesBackMs }),
     ...(file.tables?.undecided === "inconclusive" && { undecided: file.tables.undecided }),
-    ...(!target.isRelated && needsEffects(target) && { needsEffects: true }),
-    ...(!target.isRelated && lacksContract(target) && { lacksContract: true }),
+    ...(!hasTrials(target) && needsEffects(target) && { needsEffects: true }),
+    ...(!hasTrials(target) && lacksContract(target) && { lacksContract: true }),
     completedStates: file.records?.completed ?? [],
   };
 }

@@ -1,6 +1,6 @@
-/** Every invariant under its id. `INVARIANT_IDS` in invariant.ts holds the ids in the order of the report. */
+/** Every invariant of operations under its id. `INVARIANT_IDS` in invariant.ts holds the ids in the order of the report. */
 
-import { INVARIANT_IDS, type Invariant, type InvariantId } from "../../../model/run/invariant.ts";
+import { INVARIANT_IDS, type Invariant, type InvariantId, JOURNEY_INVARIANT } from "../../../model/run/invariant.ts";
 import { acknowledgedEffectExists } from "./acknowledged-effect-exists.ts";
 import { acknowledgedMessageHasItsEffect } from "./acknowledged-message-has-its-effect.ts";
 import { anyOrderSameState } from "./any-order-same-state.ts";
@@ -14,7 +14,6 @@ import { duplicatesCauseNoServerError } from "./duplicates-cause-no-server-error
 import { duplicatesGetAPromisedAnswer } from "./duplicates-get-a-promised-answer.ts";
 import { eachItemOnce } from "./each-item-once.ts";
 import { effectMatchesAnswer } from "./effect-matches-answer.ts";
-import { endsAsCleanSequence } from "./ends-as-clean-sequence.ts";
 import { equalRequestsReplay } from "./equal-requests-replay.ts";
 import { equalTimesSameState } from "./equal-times-same-state.ts";
 import { errorPolicyIsKept } from "./error-policy-is-kept.ts";
@@ -46,7 +45,7 @@ import { totalsCountOnce } from "./totals-count-once.ts";
 import { unrelatedKeysAreUnaffected } from "./unrelated-keys-are-unaffected.ts";
 import { zombieIsFenced } from "./zombie-is-fenced.ts";
 
-const byId: Readonly<Record<InvariantId, Invariant>> = {
+const byId: Readonly<Record<Exclude<InvariantId, typeof JOURNEY_INVARIANT.id>, Invariant>> = {
   "consumed-once": consumedOnce,
   "acknowledged-message-has-its-effect": acknowledgedMessageHasItsEffect,
   "poison-does-not-block": poisonDoesNotBlock,
@@ -56,7 +55,6 @@ const byId: Readonly<Record<InvariantId, Invariant>> = {
   "once-per-object": oncePerObject,
   "each-item-once": eachItemOnce,
   "race-ends-as-sequence": raceEndsAsSequence,
-  "ends-as-clean-sequence": endsAsCleanSequence,
   "at-most-one-effect": atMostOneEffect,
   "totals-count-once": totalsCountOnce,
   "acknowledged-effect-exists": acknowledgedEffectExists,
@@ -93,4 +91,6 @@ const byId: Readonly<Record<InvariantId, Invariant>> = {
   "owner-rules-hold": ownerRulesHold,
 };
 
-export const invariants: readonly Invariant[] = INVARIANT_IDS.map((id) => byId[id]);
+export const invariants: readonly Invariant[] = INVARIANT_IDS.flatMap((id) =>
+  id === JOURNEY_INVARIANT.id ? [] : byId[id],
+);

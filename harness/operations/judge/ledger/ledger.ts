@@ -5,6 +5,7 @@
 
 import { type Account, harmsOf } from "../../../model/judging/harm.ts";
 import type { History, Recorded } from "../../../model/run/history.ts";
+import { hasBaselines } from "../../../model/run/run-kind.ts";
 import type { Tally } from "../../../model/run/tally.ts";
 import type { Harm } from "../../../model/target/harm.ts";
 import { acceptanceByReference } from "../evidence/effects/acceptance.ts";
@@ -44,7 +45,7 @@ export interface Entry extends Account {
 const NONE: readonly never[] = [];
 
 export const ledgerOf = oncePerHistory((history): readonly Entry[] => {
-  if (history.run.isRelated) {
+  if (hasBaselines(history.run)) {
     const told = {
       witnesses: NONE,
       isAcknowledged: true,

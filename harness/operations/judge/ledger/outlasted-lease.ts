@@ -9,6 +9,7 @@ import type { FaultWindow, History, Recorded } from "../../../model/run/history.
 import { type Violation, violation } from "../../../model/run/invariant.ts";
 import { name } from "../../../model/run/responses.ts";
 import { isFinal } from "../../../model/run/retry-policy.ts";
+import { hasBaselines } from "../../../model/run/run-kind.ts";
 import { RESOLVE_MARGIN_MS } from "../../../model/run/tolerances.ts";
 import type { Micros } from "../../../model/target/operation.ts";
 import { retriesDuring } from "../evidence/excuses/blocked.ts";
@@ -53,7 +54,7 @@ export function lockAdvice(history: History): readonly string[] {
       ? "its retries timed out. Let a claim expire"
       : `other requests waited for its database locks. Let the database end idle transactions${settingFor(lock.holder)}`;
   const { key, endpoint } = lock.waiter.attempt;
-  const hasKey = key !== null && !history.run.isRelated && !history.run.endpoints[endpoint]?.keylessContract;
+  const hasKey = key !== null && !hasBaselines(history.run) && !history.run.endpoints[endpoint]?.keylessContract;
   const check = hasKey ? ", and set `contract.leaseMs` so that a run checks that limit" : "";
   return [`when Idemproof paused a request in the middle of its work, ${advice}${check}`];
 }

@@ -3,6 +3,7 @@
 import type { Judgement } from "../../../model/judging/judgement.ts";
 import type { FaultWindow, History, Recorded } from "../../../model/run/history.ts";
 import type { BrokenInvariant, Ingredient, Recipe } from "../../../model/run/recipe.ts";
+import { hasBaselines } from "../../../model/run/run-kind.ts";
 import { faultsAround, triggerOfFault } from "../../../report/failures/active-faults.ts";
 import type { Trigger } from "../../../report/failures/trigger.ts";
 import { fittedToStatements } from "../../../report/failures/without-sql.ts";
@@ -62,7 +63,7 @@ function diagnosisOf(incident: Incident): Diagnosis {
   const found = provenRepair(incident) ?? { repair: null, facts: [], attempts: provingAttempts(incident) };
   const attempts = inOrder([...found.attempts, ...interleaved(incident)]);
   // Filters the faults of a group's history, which also contains other objects.
-  const ofTrial = history.run.isRelated ? faultsAround(history, incident.witnesses) : history.faults;
+  const ofTrial = hasBaselines(history.run) ? faultsAround(history, incident.witnesses) : history.faults;
   if (recipe !== null)
     return {
       ...found,

@@ -4,6 +4,7 @@
 
 import type { FaultWindow, Recorded } from "../../../model/run/history.ts";
 import { isRejected } from "../../../model/run/responses.ts";
+import { hasBaselines } from "../../../model/run/run-kind.ts";
 import { isUnderLoad } from "../../../model/run/shed-load.ts";
 import { triggerOfFault } from "../../../report/failures/active-faults.ts";
 import { TRIGGERS, type Trigger } from "../../../report/failures/trigger.ts";
@@ -18,7 +19,7 @@ const ATTEMPTS_MAX = 3;
 export function provingAttempts(incident: Incident): readonly Recorded[] {
   const { violation, witnesses, first, last, successes, invariant } = incident;
   // Shows more attempts for related messages, because their order is the evidence.
-  if (incident.history.run.isRelated) return witnesses.slice(0, 2 * ATTEMPTS_MAX);
+  if (hasBaselines(incident.history.run)) return witnesses.slice(0, 2 * ATTEMPTS_MAX);
   if (violation.harm === "twice" || /downstream|reexecution/.test(invariant)) return possibleExecutions(incident);
   // The first attempt with the key explains the state that the later attempts found.
   if (violation.harm === "lost") return inOrder([first, witnesses.find((one) => successes.includes(one)) ?? last]);
@@ -46,7 +47,7 @@ export function triggerOf(incident: Incident, shown: readonly Recorded[], faults
   const ofFault = TRIGGERS.findLast((trigger) => faults.some((fault) => triggerOfFault(fault) === trigger));
   if (ofFault !== undefined) return ofFault;
   if (isUnderLoad(incident.history.scenario)) return "load";
-  if (incident.history.run.isRelated) return overlapsAny(shown) ? "concurrent" : "plain";
+  if (hasBaselines(incident.history.run)) return overlapsAny(shown) ? "concurrent" : "plain";
   const [first = incident.first] = shown;
   const { attempt, outcome } = incident.first;
   if (attempt.condition === "fails" || (outcome.kind === "indeterminate" && outcome.reason === "aborted"))

@@ -3,6 +3,7 @@
 import type { Judgement } from "../../../model/judging/judgement.ts";
 import type { RelatedGroup } from "../../../model/run/related.ts";
 import { isRouteGroup } from "../../../model/run/route-group.ts";
+import { hasBaselines, isOfJourneys } from "../../../model/run/run-kind.ts";
 import { untestedTexts } from "../../../report/remarks/untested.ts";
 import type { Report } from "../../../report/report.ts";
 import { claimQuestions } from "../../judge/ledger/claim-questions.ts";
@@ -24,15 +25,15 @@ export function watchedIn(judgement: Judgement): Pick<Report, "watched"> {
       tables: [...tables],
       dependencies: [...new Set([...calls.dependencies, ...groups.flatMap((one) => one.dependencies)])],
       queries: (["effects", "totals"] as const).filter((name) =>
-        run.isRelated ? groups.some(({ queries }) => queries.includes(name)) : run.books[name],
+        hasBaselines(run) ? groups.some(({ queries }) => queries.includes(name)) : run.books[name],
       ),
       ...(run.rules && { rules: [...run.rules] }),
-      omitted: [...omitted, ...calls.omitted, ...(run.groupKinds?.includes("journey") ? [] : untestedTexts(run))],
+      omitted: [...omitted, ...calls.omitted, ...(isOfJourneys(run) ? [] : untestedTexts(run))],
       missesWrites: watchedTables?.gaps.missesWrites ?? false,
       ...(missed.size > 0 && { missedTrials: [...missed] }),
       ...(run.isReceiver && { isReceiver: true as const }),
       ...(run.unrelated && { unrelated: [...run.unrelated] }),
-      ...(run.isRelated ? { groups: groups.map(watchedGroup) } : firstOperationOnly(history)),
+      ...(hasBaselines(run) ? { groups: groups.map(watchedGroup) } : firstOperationOnly(history)),
       ...(run.checksContract && { checksContract: true }),
       ...(run.groupKinds && { groupKinds: [...run.groupKinds] }),
       ...leadsIn(judgement),

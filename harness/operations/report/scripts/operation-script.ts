@@ -4,6 +4,7 @@ import { grouped } from "../../../core/grouped.ts";
 import { onceFor } from "../../../core/once-for.ts";
 import type { History, Recorded } from "../../../model/run/history.ts";
 import type { RecordedResponse } from "../../../model/run/responses.ts";
+import { hasBaselines } from "../../../model/run/run-kind.ts";
 import { type NoScript, responseFields } from "../../../model/run/script-plan.ts";
 import { isUnderLoad } from "../../../model/run/shed-load.ts";
 import type { ViolationKind } from "../../../model/run/violation-kind.ts";
@@ -57,7 +58,7 @@ export function* operationDrafts(
 
 function draftFor(violation: ReportedViolation, history: History): ScriptDraft | NoScript {
   if (isUnderLoad(history.scenario)) return { whyNot: "only `run` writes one, and this failure came under load" };
-  if (history.run.isRelated) return { whyNot: "a script cannot repeat the setup of this request" };
+  if (hasBaselines(history.run)) return { whyNot: "a script cannot repeat the setup of this request" };
   if (history.faults.length > 0) return NEEDS_FAULT;
   if (violation.order) return NEEDS_DELAY;
   const named = history.attempts.filter(({ attempt }) => violation.attempts.includes(attempt.id));

@@ -8,6 +8,7 @@ import { learnedStatus } from "../../../model/target/inner-error.ts";
 import { readMeaning } from "../../../model/target/meaning.ts";
 import type { Attempt, Micros, Outcome } from "../../../model/target/operation.ts";
 import { ASSUMED } from "../../../model/target/refusals/refusals.ts";
+import { hasTrials } from "../../../model/target/related.ts";
 import { redactedOutcome } from "../../../model/target/secrets.ts";
 import { contractOf } from "../../../model/target/target.ts";
 import { keepSecretsOfOutcome } from "../../../service/recorded-secrets.ts";
@@ -167,7 +168,7 @@ export class Sender {
   /** What a refusal with an unknown code most likely means. The plain request of an operation is valid, so only its key can be in the way. */
   #assumedStatus(built: BuiltAttempt | undefined, sentAt: Micros): number {
     if (this.#placedFaults.mayExplain(sentAt) || built?.attempt.condition === "fails") return ASSUMED.error;
-    if (built === undefined || this.#stage.target.isRelated) return ASSUMED.refusal;
+    if (built === undefined || hasTrials(this.#stage.target)) return ASSUMED.refusal;
     const { key, malformed, payload } = built.attempt;
     return key !== null && malformed === null && payload.kind !== "invalid" ? ASSUMED.conflict : ASSUMED.refusal;
   }
