@@ -32,7 +32,7 @@ export function acceptCommand(): Command {
   return new Command("accept")
     .argument(
       "[words...]",
-      "the numbers of findings, and then their answer. Without them, it lists the findings, and asks on a terminal. `all` accepts every failure, and drops the known ones that are fixed. `all later` accepts every repeat that is no likely defect",
+      "the numbers of findings, and then their answer. Without them, it lists the findings, and asks on a terminal. `known` lets the run pass until you repair a failure. `intended` saves a route's changed behaviour. `all` accepts every failure, and drops the known ones that are fixed. `all later` accepts every repeat that is no likely defect",
     )
     .option("--reason <text>", "why you accept it, for those who review the change")
     .option("--only <name>", "answer for only this route or table of a question (repeatable)", collect)
