@@ -5,7 +5,7 @@ import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { afterAll, beforeAll, describe, expect, onTestFinished, test } from "vitest";
 import { idemproof, PROJECT, type Ran } from "../dev/testing/command.ts";
 import { type Report, reportSchema } from "../report/report.ts";
 
@@ -89,6 +89,23 @@ test("an interrupted replay says how many repeats it ran", async () => {
   const [code] = (await once(child, "close")) as [number | null];
   expect(stderr).toMatch(/^interrupted after 1 of 10\. .*: failed again in [01] of 1$/m);
   expect(code).toBe(130);
+});
+
+test("--keep with a report and a number keeps the service running until an interruption", async () => {
+  const main = join(import.meta.dirname, "main.js");
+  const args = [main, "again", path, "1", "--keep", "--report-dir", join(directory, "kept")];
+  const child = spawn(process.execPath, args, { cwd: PROJECT, stdio: ["ignore", "pipe", "inherit"] });
+  onTestFinished(() => void child.kill());
+  let stdout = "";
+  child.stdout.setEncoding("utf8").on("data", (text: string) => {
+    stdout += text;
+    if (text.includes(`run: kill ${child.pid}`)) child.kill("SIGINT");
+  });
+  const [code] = (await once(child, "close")) as [number | null];
+  expect(stdout).toMatch(/^The service is running:$.*^Found in the run: .*^curl /ms);
+  expect(code).toBe(0);
+  const refused = await replay([path, "9", "--keep"]);
+  expect([refused.code, refused.stderr]).toEqual([2, expect.stringMatching(/expected one of these\n *1\. /)]);
 });
 
 describe("is a usage error in plain words:", () => {
