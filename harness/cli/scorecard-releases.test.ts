@@ -61,7 +61,9 @@ describe.each([
     "the %s schema keeps each key, type, and value",
     async (kind) => {
       const name = `${kind}.schema.json`;
-      const released = promisesOf(await jsonAt(await unpacked(join(KEPT, "schemas"), name)));
+      const all = promisesOf(await jsonAt(await unpacked(join(KEPT, "schemas"), name)));
+      // Format 2 has dropped this key, which had only one value.
+      const released = all.filter((promise) => !promise.includes(".digestCovers:"));
       const today = new Set(promisesOf(await jsonAt(join(PROJECT, "harness", name))));
       expect(released.length).toBeGreaterThan(20);
       expect(released.map(inFormat2(kind)).filter((one) => !today.has(one))).toEqual([]);

@@ -51,6 +51,7 @@ const counts = z.strictObject({
   "exactly-once": z.int(),
   duplicated: z.int(),
   lost: z.int(),
+  /** A refused request took effect. */
   ghost: z.int(),
   refused: z.int(),
   "resolved-unknown": z.int(),
@@ -111,6 +112,7 @@ export const reportSchema = z.strictObject({
   startedAt: z.string(),
   durationMs: z.number(),
   attempts: z.int(),
+  /** The sources of effects that the run could read. */
   books: z.strictObject({
     effects: z.boolean(),
     records: z.boolean(),

@@ -15,7 +15,7 @@ const size = { seed: 1, rounds: 1, samples: 1, concurrency: 2 };
 async function replaySettingsOf(options: DirectOptions): Promise<ReplaySettings> {
   const target = await directTarget(options);
   const source = sourceOf(target, undefined, options);
-  return { source, digest: digestOf(target), digestCovers: "written", size, timeoutMs: 1, command: "" };
+  return { source, digest: digestOf(target), size, timeoutMs: 1, command: "" };
 }
 
 test("a target that options describe is the same again when it is read from its source", async () => {

@@ -19,6 +19,7 @@ export async function unpacked(folder: string, name: string): Promise<string> {
 export async function expectedReport(path: string): Promise<object> {
   const text = (await readFile(path, "utf8"))
     .replace(/("(?:command|replay)": *"[^"]*?) replay /g, "$1 again ")
+    .replace(/"digestCovers": *"written",/g, "")
     .replaceAll('"formerName"', '"alias"')
     .replaceAll('"olderSnapshot"', '"snapshotWithoutLogs"')
     .replace(/"refused"(?=,\s*"status": *5\d\d)/g, '"server-error"');

@@ -5,6 +5,7 @@
 import { type Event, HISTORY_FORMAT, type RunFacts } from "../../model/run/event.ts";
 import type { RunHistory } from "../../model/run/history.ts";
 import type { RelatedGroup } from "../../model/run/related.ts";
+import type { ReplaySettings } from "../../model/run/replay-settings.ts";
 import { isOfJourneys } from "../../model/run/run-kind.ts";
 import { skipKindIn, watchGapsIn, withAgain } from "../../model/run/upgrade/sentences.ts";
 import { Credentials, withSignatureAge, withSignatureLifetimes } from "./attempts.ts";
@@ -95,8 +96,12 @@ function upgradedRun(run: RunFacts): RunFacts {
   const { isRelated: _, ...ofJourneys } = run;
   return {
     ...withSignatureLifetimes(isOfJourneys(run) ? ofJourneys : run),
-    ...(recipe && { recipe: { ...recipe, command: withAgain(recipe.command) } }),
+    ...(recipe && { recipe: upgradedSettings(recipe) }),
   };
+}
+
+function upgradedSettings({ digestCovers: _, ...recipe }: ReplaySettings & { digestCovers?: unknown }): ReplaySettings {
+  return { ...recipe, command: withAgain(recipe.command) };
 }
 
 function upgradedScenario(event: StoredScenario): ScenarioEvent {

@@ -55,8 +55,6 @@ export const replaySettingsSchema = z.strictObject({
   source,
   /** A hash of the target's description. It detects changes, which would give different plans for the same seed. */
   digest: z.string(),
-  /** `written` means that `digest` excludes default values. */
-  digestCovers: z.literal("written").optional(),
   size: z.strictObject({
     seed: z.int(),
     rounds: z.int(),

@@ -20,10 +20,14 @@ const RENAMED: ReadonlyMap<string, string> = new Map([
   ["olderSnapshot", "snapshotWithoutLogs"],
 ]);
 
+/** Every digest covers only the written settings, so format 2 does not say so. */
+const DROPPED = "digestCovers";
+
 function withCurrentKeys(value: unknown): unknown {
   if (Array.isArray(value)) return value.map(withCurrentKeys);
   if (typeof value !== "object" || value === null) return value;
-  return Object.fromEntries(Object.entries(value).map(([key, one]) => [RENAMED.get(key) ?? key, withCurrentKeys(one)]));
+  const kept = Object.entries(value).filter(([key]) => key !== DROPPED);
+  return Object.fromEntries(kept.map(([key, one]) => [RENAMED.get(key) ?? key, withCurrentKeys(one)]));
 }
 
 function upgraded(report: Report): Report {

@@ -19,8 +19,8 @@ type Hashes = Readonly<Record<string, string>>;
 const RUNS_AN_IMAGE = /\b(docker|podman|nerdctl)([ -]compose\b.*)? (run|up|start)\b/;
 
 export interface Fingerprint {
-  /** Absent in the files of earlier releases. */
-  readonly idemproof?: string;
+  /** A hash of Idemproof's own code. */
+  readonly idemproof: string;
   /** A hash for each source, by its path from the target file. */
   readonly files: Hashes;
   /** A hash for each installed package, program, and outside file or folder. */

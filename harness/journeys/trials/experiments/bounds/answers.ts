@@ -11,7 +11,7 @@ import { credentialsOf } from "../requests/variants.ts";
 
 type Sent = Pick<FixedRequest, "request" | "route" | "key">;
 
-/** A setting of 0.9.0 for this route, or for the route `name`. It overrules the answer in `routes`. */
+/** The journey's own setting for this route, or for the route `name`. It overrules the answer in `routes`. */
 export function answerOf(
   route: JourneyRoute,
   setting: BoundSetting | "differentRequest",
