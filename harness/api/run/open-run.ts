@@ -42,8 +42,8 @@ export function withEnvironments(
   options: Options,
   steps: Steps,
 ): Promise<Judgement> {
-  // A plain run adds nothing, because `init` has announced a maximum number of requests.
-  const used = options.isPlain ? {} : { ...proxiesOf(target, needs), showsChanges: true };
+  // The survey of `init` gets no second start without these parts, because it needs no verdict.
+  const used = options.needsNoVerdict ? {} : { ...proxiesOf(target, needs), showsChanges: true };
   return withSecondTry(target, { ...options, used }, async (check) => {
     const open = { ...(await start(target, needs, options)), check };
     return await runAndStop(open, options, steps).catch((error: unknown) => failureBefore(error, open, options));

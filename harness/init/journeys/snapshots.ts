@@ -2,7 +2,6 @@
 
 import { ownCommand } from "../../api/own-command.ts";
 import { routeGroupsOf, saveSnapshots } from "../../api/reports/save-snapshots.ts";
-import { ONLY_PROGRESS } from "../../api/run/only-progress.ts";
 import { routeSearchOf } from "../../api/run/routes-in-code.ts";
 import { interruption } from "../../api/terminal/interruption.ts";
 import { Failure } from "../../core/fail.ts";
@@ -17,7 +16,7 @@ import { databaseOf, type InitOptions } from "../options.ts";
 import { journeyTarget } from "../proposal/draft.ts";
 import type { Given } from "../proposal/proposal.ts";
 import type { Summary } from "../summary.ts";
-import { asStarted, judged, notATarget } from "./survey-run.ts";
+import { asStarted, notATarget, surveyed } from "./survey-run.ts";
 
 interface Survey extends Pick<Summary, "notes" | "refusal" | "advice" | "lacksSnapshots"> {
   /** The journeys whose tests need the ids that the database gives by default. */
@@ -66,13 +65,7 @@ export async function initSnapshots(text: string, given: Given, options: InitOpt
     const target = parseTarget(file, given.directory ?? ".", notATarget, "journeys");
     const choices = { database: databaseOf(options, true), allowHost: options.allowHost ?? [] };
     const listing = { ...target, routesInCode: await routeSearchOf(target) };
-    const judgement = await judged(
-      listing,
-      choices,
-      signal,
-      { isSurvey: true },
-      { watch: ONLY_PROGRESS, needsNoVerdict: true },
-    );
+    const judgement = await surveyed(listing, choices, signal);
     const groups = routeGroupsOf(judgement);
     interrupted.throwIfAborted();
     const hasAllRepeats = groups.length > 0 && groups.every(({ facts }) => facts.repeat || !facts.isUnfinished);

@@ -3,25 +3,22 @@
 import { mkdtemp } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { run } from "../../api/run/engine.ts";
 import { type EngineChoices, engineOptionsOf } from "../../api/run/engine-options.ts";
-import type { RunOptions } from "../../api/run/run-options.ts";
+import { runJourneyEngine } from "../../api/run/journey-engine.ts";
+import { ONLY_PROGRESS } from "../../api/run/only-progress.ts";
 import { sizeOf } from "../../api/run/run-size.ts";
 import { progressOn } from "../../api/terminal/progress.ts";
 import { Failure } from "../../core/fail.ts";
 import { removedAtEnd } from "../../history/removed-at-end.ts";
 import { TIMEOUT_MS } from "../../http/traffic.ts";
 import type { Judgement } from "../../model/judging/judgement.ts";
-import type { TestChoice } from "../../model/run/test-choice.ts";
 import type { DescribedTarget } from "../../model/target/target.ts";
 import { mapIn } from "../../target-file/file-value.ts";
 
-export async function judged(
+export async function surveyed(
   target: DescribedTarget,
   choices: EngineChoices,
   signal: AbortSignal,
-  tests: TestChoice,
-  more: Pick<RunOptions, "watch" | "needsNoVerdict"> = {},
 ): Promise<Judgement> {
   const progress = progressOn(process.stderr);
   const directory = await mkdtemp(join(tmpdir(), "idemproof-init-"));
@@ -35,7 +32,11 @@ export async function judged(
       { ...choices, skipAddressCheck: true, timeoutMs: TIMEOUT_MS.most },
       setting,
     );
-    return await run(target, tests, { ...options, isPlain: true, ...more });
+    return await runJourneyEngine(
+      target,
+      { isSurvey: true },
+      { ...options, watch: ONLY_PROGRESS, needsNoVerdict: true },
+    );
   } finally {
     progress.end();
   }

@@ -31,10 +31,6 @@ export interface EnvironmentsOptions {
   readonly directory: string;
   readonly signal: AbortSignal;
   readonly progress: Progress;
-  /**
-   * No scenario holds a statement. The run can then skip learning the statements, during which it would refuse some.
-   */
-  readonly isPlain?: boolean;
   /** In a worker process: what the main process has installed and migrated. */
   readonly preparation?: Preparation;
   /** Options for `init`, which does not know yet whether the service starts correctly. */
@@ -64,7 +60,7 @@ export async function openEnvironments(
   secrets: readonly string[],
   options: EnvironmentsOptions,
 ): Promise<Environments> {
-  const { directory, backends, size, signal: interrupted, progress, isPlain, firstStart } = options;
+  const { directory, backends, size, signal: interrupted, progress, firstStart } = options;
   const { preparation = new Preparation() } = options;
   // Signals the end of the run, because Toxiproxy may still be being fetched then.
   const over = new AbortController();
@@ -88,7 +84,7 @@ export async function openEnvironments(
     newCalls: newCallsOf(target),
     linksOnlyClients: target.file.journeys !== undefined,
   };
-  const { usesLinks, needsProxy, usesStoreProxy } = proxiesOf(target, scenarios, isPlain);
+  const { usesLinks, needsProxy, usesStoreProxy } = proxiesOf(target, scenarios);
   const opening: Promise<Opened>[] = [];
   const open = (stage: StageName, turn?: StartTurn): void => {
     if (signal.aborted) return;
@@ -102,9 +98,7 @@ export async function openEnvironments(
       // The fault-free (`calm`) environment gets the store proxy only if needed, because the proxy slows it down.
       usesStoreProxy: stage === "calm" ? needsProxy : usesStoreProxy,
     });
-    const limited = environment.then((one) =>
-      target.file.journeys || isPlain ? one : limitedEnvironment(one, target, signal),
-    );
+    const limited = environment.then((one) => (target.file.journeys ? one : limitedEnvironment(one, target, signal)));
     const opened = orFail(limited).then((one): Opened => [stage, one]);
     // The error is reported through `others` or `first`.
     opened.catch(() => undefined);
@@ -172,9 +166,9 @@ export async function openEnvironments(
 }
 
 /** The proxies that at least one environment needs. With `needsProxy`, every environment gets the store proxy. */
-export function proxiesOf(target: Target, scenarios: readonly EnvironmentNeeds[], isPlain = false) {
+export function proxiesOf(target: Target, scenarios: readonly EnvironmentNeeds[]) {
   const apart = scenarios.filter(({ faulty }) => faulty);
-  const needsProxy = hasTrials(target) || (!isPlain && Object.values(target.file.operations).some(needsStatements));
+  const needsProxy = hasTrials(target) || Object.values(target.file.operations).some(needsStatements);
   const usesStoreProxy = needsProxy || apart.some((scenario) => scenario.usesStoreProxy);
   return { usesLinks: apart.some((scenario) => scenario.usesLinks), needsProxy, usesStoreProxy };
 }

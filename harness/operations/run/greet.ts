@@ -12,12 +12,8 @@ const BACKGROUND_MS = 600;
  */
 export async function greet({ running, sessions, state, signal, target }: Stage, upAt: number): Promise<void> {
   const leftMs = upAt + BACKGROUND_MS - performance.now();
-  // A journey watches the idle service and calls `stopLearning` itself. Do it here only if a caller must log in or be
-  // set up first.
-  const proxies =
-    target.file.journeys && Object.values(target.file.callers).every((one) => !one.login && !one.setup)
-      ? []
-      : running.storeProxies;
+  // A journey watches the idle service and calls `stopLearning` itself.
+  const proxies = target.file.journeys ? [] : running.storeProxies;
   if (proxies.length > 0 && leftMs > 0) await sleep(leftMs, undefined, { signal });
   for (const proxy of proxies) proxy.stopLearning();
   await state.rules?.begin(signal);

@@ -135,8 +135,7 @@ export function planContextOf(
         return count === 0 ? [] : [[name, count]];
       }),
     ),
-    // A journey has no endpoints before it is recorded, and its plan does not read them.
-    endpoints: file.journeys ? (endpoints as [Endpoint]) : nonEmpty(endpoints),
+    endpoints: nonEmpty(endpoints),
     contract,
     ...(target.isRelated && { groups: groupOutlinesOf(file).map(({ kind }) => kind) }),
   };
