@@ -12,12 +12,8 @@ export interface AnnouncedVerdict {
   readonly violated: readonly string[];
 }
 
-const verdicts = channel("idemproof:verdict");
+export const verdicts = channel("idemproof:verdict");
 
 export function announceVerdict(verdict: AnnouncedVerdict): void {
   verdicts.publish(verdict);
-}
-
-export function onVerdict(listener: (verdict: AnnouncedVerdict) => void): void {
-  verdicts.subscribe((verdict) => listener(verdict as AnnouncedVerdict));
 }

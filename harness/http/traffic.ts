@@ -1,4 +1,4 @@
-/** Counts the requests that one Idemproof command sends to a service, and adapts their timeout. */
+/** Adapts the timeout of the requests that one Idemproof command sends to a service. */
 
 import { Failure } from "../core/fail.ts";
 import { newRunId } from "../model/run/run-id.ts";
@@ -20,7 +20,6 @@ export interface Traffic {
   readonly signal: AbortSignal;
   readonly runId: string;
   readonly limit: RateLimit;
-  sent: number;
   repeats: number;
   errorRepeats: number;
   /** 0 until the first write request has succeeded. */
@@ -30,7 +29,7 @@ export interface Traffic {
 }
 
 export function trafficTo(urls: readonly URL[], signal: AbortSignal, limit = new RateLimit()): Traffic {
-  const counts = { sent: 0, repeats: 0, errorRepeats: 0, slowestMs: 0 };
+  const counts = { repeats: 0, errorRepeats: 0, slowestMs: 0 };
   return { urls, signal, limit, runId: newRunId(), ...counts, madeByCallers: new Map() };
 }
 
@@ -39,11 +38,10 @@ export function timeoutOf({ slowestMs }: Traffic): number {
   return slowestMs === 0 ? most : Math.min(most, Math.max(least, Math.round(timesSlowest * slowestMs)));
 }
 
-/** Sends a request and counts it. Throws if nothing listens at the URL. */
-export async function sendCounted(traffic: Traffic, request: HttpRequest, replica = 0): Promise<Outcome> {
+/** Sends a request, and notes its time and its rate limit. Throws if nothing listens at the URL. */
+export async function sendTimed(traffic: Traffic, request: HttpRequest, replica = 0): Promise<Outcome> {
   const url = traffic.urls[replica];
   if (url === undefined) throw new Error("there is no URL");
-  traffic.sent += 1;
   const [from, timeoutMs] = [performance.now(), timeoutOf(traffic)];
   const outcome = await sendOnce(url, request, { timeoutMs, bytesMax: RESPONSE_BYTES_MAX, signal: traffic.signal });
   if (outcome.kind === "responded") traffic.limit.read(outcome.headers);

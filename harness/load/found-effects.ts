@@ -1,5 +1,5 @@
 /**
- * Finds the table that holds an operation's effects, as `init` does. Used if the target file has no `effects`, and the
+ * Finds the table that holds an operation's effects. Used if the target file has no `effects`, and the
  * load does not watch table changes.
  */
 
@@ -8,8 +8,8 @@ import { EFFECT_WITHIN_MS } from "../model/run/tolerances.ts";
 import { senseOfTable } from "../model/run/usual-names.ts";
 import { choicesFor, isListed } from "../model/run/writes.ts";
 import type { TargetFile } from "../model/target/target.ts";
-import { effectsQuery, type Ledger, ledgersIn } from "../operations/detect/ground-truth/ledger.ts";
-import { WatchedDatabase } from "../operations/detect/ground-truth/watched-database.ts";
+import { type Ledger, ledgersIn } from "../operations/detect/ground-truth/ledger.ts";
+import { SearchedDatabase } from "../operations/detect/ground-truth/searched-database.ts";
 import { AttemptBuilder } from "../operations/run/sending/attempt-builder.ts";
 import { sendAttempt } from "../operations/run/sending/send-attempt.ts";
 import type { Stage } from "../operations/run/stage.ts";
@@ -49,21 +49,21 @@ export async function foundEffects(
   if (answer.kind !== "responded") return {};
   // This retry reveals tables that get a row for every request.
   await sendAttempt(stage, built);
-  await using database = await WatchedDatabase.open(main.url, stage.signal);
+  const database = new SearchedDatabase(main.url, stage.signal);
   const rules = rulesOf(stage.target.file);
   const namedAs = (table: string) => ({ table: table.replaceAll(/["`]/g, "").replace(/^public\./, "") });
   const isEffect = ({ table }: Ledger): boolean =>
     isListed(rules.count, namedAs(table)) || ["effect", "none"].includes(senseOfTable(namedAs(table).table));
   const isLeftOut = ({ table }: WrittenRow): boolean =>
     isListed(rules.ignore, namedAs(table)) && !isListed(rules.count, namedAs(table));
-  const sent = { key: key ?? "", reference, path: request.path, answer };
+  const sent = { key: key ?? "", reference, path: request.path };
   let ledgers: readonly Ledger[] = [];
   for (const end = performance.now() + EFFECT_WITHIN_MS; performance.now() < end; await sleep(LOOK_EVERY_MS)) {
-    const rows = (await database.rowsWith([reference])).filter((row) => !isLeftOut(row));
-    ledgers = ledgersIn(rows, sent, request.body, database.dialect).filter(({ condition }) => condition === null);
+    const rows = (await database.rowsWith(reference)).filter((row) => !isLeftOut(row));
+    ledgers = ledgersIn(rows, sent, request.body, database.dialect);
     const ledger = ledgers.find(isEffect);
     if (ledger !== undefined)
-      return { effects: { sql: effectsQuery([{ ...ledger, columns: [] }], database.dialect), on: main.name } };
+      return { effects: { sql: `select ${ledger.reference} as operation from ${ledger.table}`, on: main.name } };
   }
   if (ledgers[0] === undefined) return {};
   const { table } = namedAs(ledgers[0].table);

@@ -1,10 +1,10 @@
 /** Every Node.js process of a test loads this first. It logs each verdict for `retry-guard.ts`. */
 import { appendFileSync, existsSync } from "node:fs";
-import { onVerdict } from "../../core/verdict-channel.ts";
+import { verdicts } from "../../core/verdict-channel.ts";
 
 export const VERDICTS = "IDEMPROOF_TEST_VERDICTS";
 
-onVerdict((verdict) => {
+verdicts.subscribe((verdict) => {
   const path = process.env[VERDICTS] ?? "";
   if (existsSync(path)) appendFileSync(path, `${JSON.stringify(verdict)}\n`);
 });

@@ -17,7 +17,7 @@ import { isDraft, journeysText } from "../proposal/target-text.ts";
 import { LimitedTest } from "../recovery/rate-limit.ts";
 import { withAnsweredCalls } from "../recovery/unanswered.ts";
 import type { Session } from "../session.ts";
-import { hasTables, lookedDatabase } from "../start/database.ts";
+import { lookedDatabase } from "../start/database.ts";
 import { singleStart } from "../start/single-start.ts";
 import { NOTHING_SEEN, type Summary } from "../summary.ts";
 import { withGuessedCall } from "./guessed-call.ts";
@@ -103,7 +103,7 @@ export function lookAt(given: Given, session: Session): Look {
   return async (running, signal, test) => {
     const unchecked = singleStart(given, session).environment.takesAnyResponse ? running.urls : [];
     const [found] = await Promise.all(
-      unchecked.map((url) => readyRequest(trafficTo([url], signal), "/", readyPathsIn(files))),
+      unchecked.map((url) => readyRequest(trafficTo([url], signal), readyPathsIn(files))),
     );
     const calls = running.dependencies?.log.calls ?? [];
     const testFrom = performance.now();
@@ -139,9 +139,8 @@ async function withDatabase(
 ): Promise<Pick<Proof, "given" | "on">> {
   const looked = await lookedDatabase(options, { given, ...started });
   if (looked === null) return { given };
-  await using _ = looked.database;
   const isFile = looked.on.startsWith("sqlite");
-  const { DATABASE_URL: __, ...env } = mapIn(given.place, ["start", "env"]);
-  const isUnused = given.isPostgresAssumed && (isFile || !(await hasTables(looked)));
+  const { DATABASE_URL: _, ...env } = mapIn(given.place, ["start", "env"]);
+  const isUnused = given.isPostgresAssumed && (isFile || !looked.hasTables);
   return { given: isUnused ? withStart(given, { env }) : given, ...(isFile && { on: looked.on }) };
 }

@@ -32,7 +32,7 @@ export async function recordedSteps(given: Given, traffic: GivenTraffic, session
       return journeys ? recordTests(journeys, running, signal) : record(running.urls[0] as URL, options, signal);
     });
   const recording = { ...traffic.saved, requests: [...traffic.saved.requests, ...(traffic.live ?? [])] };
-  const { requests } = ownRequests(recording.requests, (path) => isInCode(path, files), options.recordedHost);
+  const requests = ownRequests(recording.requests, (path) => isInCode(path, files), options.recordedHost);
   const secrets = signingSecrets(
     requests.map(({ request }) => request),
     files,

@@ -13,5 +13,5 @@ test("a service that responds with 500 to a whole round of probes gets another r
   });
   await once(server.listen(0, "127.0.0.1"), "listening");
   const url = new URL(`http://127.0.0.1:${(server.address() as AddressInfo).port}`);
-  expect(await readyRequest(trafficTo([url], new AbortController().signal), "/")).toEqual({ ready: "GET /healthz" });
+  expect(await readyRequest(trafficTo([url], new AbortController().signal))).toEqual({ ready: "GET /healthz" });
 });

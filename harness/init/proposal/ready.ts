@@ -1,7 +1,7 @@
 /** Finds a request that can serve as the readiness check of a replica. */
 import { setTimeout as sleep } from "node:timers/promises";
 import { Failure } from "../../core/fail.ts";
-import { sendCounted, type Traffic } from "../../http/traffic.ts";
+import { sendTimed, type Traffic } from "../../http/traffic.ts";
 import type { Outcome } from "../../model/target/operation.ts";
 
 const PATHS = [
@@ -38,31 +38,23 @@ const GUARDED_MAX = 5;
 const WAITS_MS = [0, 1_000, 4_000, 10_000, 30_000];
 /** After this many rounds, any status below 500 shows that the service is up. */
 const PATIENT_ROUNDS = 3;
-export const READY_REQUESTS_MAX = WAITS_MS.length * (HINTS_MAX + PATHS.length + 7);
+const READY_REQUESTS_MAX = WAITS_MS.length * (HINTS_MAX + PATHS.length + 7);
 
 export interface Ready {
   readonly ready: string;
   readonly readyStatus?: number;
 }
 
-/**
- * `path` is an operation's path, which is also tried with OPTIONS because Express answers that for every route. `hints`
- * are paths from an OpenAPI document.
- */
-export async function readyRequest(traffic: Traffic, path: string, hints: readonly string[] = []): Promise<Ready> {
-  const bases = [/^\/[\w-]+(?=\/)/, /^.*?\/v\d+(?=\/)/].flatMap((base) => base.exec(path) ?? []);
-  const own = [...bases, path.replace(/\/?([?{$].*)?$/, "")].filter(Boolean);
-  const paths = new Set([...hints.slice(0, HINTS_MAX), ...PATHS, ...own.map((base) => `${base}/health`), ...own]);
-  const requests = [
-    ...[...paths].map((one) => ({ method: "GET", path: one })),
-    { method: "OPTIONS", path: path.replace(/\?.*/, "").replaceAll(/\$?\{[^}]*\}/g, "1") },
-  ];
+/** `hints` are paths from the service's code. The last request is an OPTIONS, which Express answers for every route. */
+export async function readyRequest(traffic: Traffic, hints: readonly string[] = []): Promise<Ready> {
+  const paths = new Set([...hints.slice(0, HINTS_MAX), ...PATHS]);
+  const requests = [...[...paths].map((path) => ({ method: "GET", path })), { method: "OPTIONS", path: "/" }];
   for (const [round, ms] of WAITS_MS.entries()) {
     await sleep(ms, undefined, { signal: traffic.signal });
     const others: Ready[] = [];
     let isWarming = false;
     for (const request of requests) {
-      const outcome = await sendCounted(traffic, { ...request, headers: {}, body: "" });
+      const outcome = await sendTimed(traffic, { ...request, headers: {}, body: "" });
       const status = outcome.kind === "responded" ? outcome.status : 503;
       const ready = `${request.method} ${request.path}`;
       if (status >= 200 && status < 300) return { ready };

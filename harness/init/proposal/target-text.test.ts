@@ -1,9 +1,6 @@
 import { expect, test } from "vitest";
 import { parse } from "yaml";
-import { valueAt } from "../../core/json.ts";
 import type { Written } from "../../http/samples/sample.ts";
-import { neutral } from "../../model/contracts/neutral.ts";
-import { UNSEEN } from "../../operations/detect/promises/observation.ts";
 import { withLongContract } from "../../target-file/target-file.ts";
 import { withKeysAt } from "./call-keys.ts";
 import { contractOf } from "./proposal.ts";
@@ -20,11 +17,6 @@ function completed(own: string): string {
   const contract = contractOf(known, { header: "Idempotency-Key" });
   return operationsText(known, { ...SECTIONS, contract }, [], SEEN, own);
 }
-
-test("what was not seen is what the profile neutral says", () => {
-  for (const [promise, value] of Object.entries(UNSEEN))
-    expect(valueAt(neutral, `/${promise.replace(".", "/")}`), promise).toEqual(value);
-});
 
 test("a partial file keeps its lines and comments, and a second init adds nothing", () => {
   const text = completed(

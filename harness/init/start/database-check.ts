@@ -99,7 +99,7 @@ function databaseCheck(given: Given, { files, stack }: Project, options: InitOpt
     hasPassed = await isSeen();
     // Call the health check, because it often makes the service open its first database connection.
     if (!hasPassed && isRunning && ready === undefined)
-      await readyRequest(trafficTo(started.urls, signal), "/").catch(notReady);
+      await readyRequest(trafficTo(started.urls, signal)).catch(notReady);
     for (const ms of isRunning ? WAITS_MS : []) hasPassed ||= await sleep(ms, null, { signal }).then(isSeen);
     // Accept a sandboxed service that has not connected to Redis or MongoDB yet. Many clients connect only at their
     // first command, and the sandbox blocks all other servers.

@@ -1,8 +1,8 @@
 /** Chooses the database that `init` inspects. */
 import { join, resolve } from "node:path";
 import { filledIn } from "../../core/placeholder.ts";
+import { SearchedDatabase } from "../../operations/detect/ground-truth/searched-database.ts";
 import { sqliteFilesIn } from "../../operations/detect/ground-truth/sqlite-file.ts";
-import { WatchedDatabase } from "../../operations/detect/ground-truth/watched-database.ts";
 import { probeDirectory, type RunningTarget } from "../../service/running-target.ts";
 import { storeAt } from "../../service/stores/list.ts";
 import { withEnvironment } from "../../target-file/environment-values.ts";
@@ -10,10 +10,10 @@ import { valueIn } from "../../target-file/file-value.ts";
 import { type InitOptions, SQLITE } from "../options.ts";
 import type { Given } from "../proposal/proposal.ts";
 
-export interface Looked {
+interface Looked {
   /** The database's name in the target file. */
   readonly on: string;
-  readonly database: WatchedDatabase;
+  readonly hasTables: boolean;
 }
 
 interface Context {
@@ -36,18 +36,12 @@ export async function lookedDatabase(options: InitOptions, context: Context): Pr
   // Installs no change tracking, because a run may take over this database.
   const open = async (name: string): Promise<Looked> => ({
     on: name,
-    database: await WatchedDatabase.open(urlOf(name, context), signal),
+    hasTables: (await new SearchedDatabase(urlOf(name, context), signal).tables()).length > 0,
   });
   const looked = on === undefined ? null : await open(on);
-  if (named !== undefined || second !== undefined || (await hasTables(looked))) return looked;
+  if (named !== undefined || second !== undefined || looked?.hasTables) return looked;
   const file = await sqliteFile(context);
-  if (file === null) return looked;
-  await looked?.database[Symbol.asyncDispose]();
-  return open(`${SQLITE}${file}`);
-}
-
-export async function hasTables(looked: Looked | null): Promise<boolean> {
-  return looked !== null && (await looked.database.query(looked.database.dialect.columns)).length > 0;
+  return file === null ? looked : open(`${SQLITE}${file}`);
 }
 
 function urlOf(on: string, { given, running }: Context): string {

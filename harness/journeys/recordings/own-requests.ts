@@ -6,13 +6,6 @@ import { isKeyHeader } from "../../http/samples/key-place.ts";
 import { ranked } from "../../http/samples/sample.ts";
 import type { Recorded } from "./recorded.ts";
 
-export interface OwnRequests {
-  readonly host: string;
-  readonly requests: readonly Recorded[];
-  /** How many requests went to other hosts. */
-  readonly others: number;
-}
-
 const ASSET_PATH = /\.(m?[jt]sx?|vue|css|map|png|jpe?g|gif|svg|ico|webp|avif|woff2?|ttf|otf|mp[34]|wasm|webmanifest)$/i;
 const ASSET_TYPE = /^(image|font|audio|video)\/|css|javascript|event-stream/i;
 
@@ -21,7 +14,7 @@ export function ownRequests(
   all: readonly Recorded[],
   isInCode: (path: string) => boolean,
   chosen?: string,
-): OwnRequests {
+): readonly Recorded[] {
   const hosts = [...new Set(all.map(({ host }) => host))];
   const writesTo = (host: string) => all.filter((one) => one.host === host && isWrite(one.request));
   const scores = new Map(hosts.map((host) => [host, scoreOf(host, writesTo(host), isInCode)]));
@@ -36,7 +29,7 @@ export function ownRequests(
   if (host === undefined)
     throw new Failure("usage", `--recorded-host: found no request to ${chosen}, expected one of ${hosts.join(", ")}`);
   const own = all.filter((one) => one.host === host || one.host === "");
-  return { host, requests: withoutRepeatedReads(own.filter(isWorthSending)), others: all.length - own.length };
+  return withoutRepeatedReads(own.filter(isWorthSending));
 }
 
 /**

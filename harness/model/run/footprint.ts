@@ -58,8 +58,6 @@ export interface WatchedTables {
     readonly role: string;
     readonly seen: string;
   }[];
-  /** The names of the `footprints` that every attempt writes, including retries. */
-  readonly perAttempt?: readonly string[];
   readonly warnings: readonly Question[];
   /** Sentences that describe where the run may have missed an effect. `omitted` also contains them. */
   readonly blindSpots: readonly string[];

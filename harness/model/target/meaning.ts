@@ -26,8 +26,6 @@ export interface Meaning {
   readonly refused: boolean;
   /** A rate limit rejected the request, so the response says nothing about the key. */
   readonly throttled: boolean;
-  /** The credentials are missing, wrong, expired, or not enough. */
-  readonly unauthenticated: boolean;
   /** The service failed. */
   readonly error: boolean;
 }
@@ -75,7 +73,6 @@ export function readMeaning(contract: Contract, rules: ResponseRules, response: 
     mismatch,
     refused: mayBeRefusal && (matchesAny(rules.invalidStatus, response) || (failsByBody && !isPromised)),
     throttled: status === 429 && !isPromised,
-    unauthenticated: (status === 401 || status === 403) && !isPromised,
     error: status >= 500,
   };
 }

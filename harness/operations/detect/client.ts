@@ -9,7 +9,7 @@ import { Failure, type Refusal } from "../../core/fail.ts";
 import { burst } from "../../http/burst/burst.ts";
 import { lossInWords } from "../../http/burst/send-once.ts";
 import { shownResponse } from "../../http/shown-response.ts";
-import { sendCounted, TIMEOUT_MS, type Traffic, timeoutOf } from "../../http/traffic.ts";
+import { sendTimed, TIMEOUT_MS, type Traffic, timeoutOf } from "../../http/traffic.ts";
 import { retryAfterMs } from "../../model/run/retry-policy.ts";
 import type { AttemptPlan } from "../../model/run/scenario.ts";
 import { meantStatus } from "../../model/target/inner-error.ts";
@@ -98,10 +98,7 @@ export class Client {
 
   async #prepared(given: Partial<AttemptPlan>): Promise<AttemptPlan> {
     const plan = { operation: randomUUID(), ...this.#defaults, ...given };
-    const before = [...this.#sessions.setups.finished].length;
     await this.#builder.prepare([plan]);
-    if ([...this.#sessions.setups.finished].length > before)
-      this.traffic.sent += Object.keys(this.operation.setup ?? {}).length;
     return plan;
   }
 
@@ -133,7 +130,7 @@ export class Client {
     const plan = await this.#prepared(given);
     for (let tries = 1; ; tries += 1) {
       const built = this.#builder.build(plan);
-      const exchange = this.#exchangeOf(plan, built, await sendCounted(this.traffic, built.request, plan.replica));
+      const exchange = this.#exchangeOf(plan, built, await sendTimed(this.traffic, built.request, plan.replica));
       const { status } = exchange.answer;
       const isExpired = status === 401 && tries === 1 && this.target.file.callers[plan.caller]?.login !== undefined;
       if (status !== 429 && !isExpired) return exchange;
@@ -155,7 +152,6 @@ export class Client {
     const plan = await this.#prepared(given);
     const built = this.#builder.build(plan);
     const { urls, signal } = this.traffic;
-    this.traffic.sent += copies;
     const landed = await burst(
       Array.from({ length: copies }, (_, copy) => ({
         replica: copy % urls.length,

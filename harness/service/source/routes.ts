@@ -7,8 +7,6 @@ import { isAside, type ProjectFiles, type SourceFile } from "./project-files.ts"
 export interface Route {
   /** The path, with `{name}` for parameters. */
   readonly path: string;
-  /** Other paths at which the service may serve the route, because a prefix is easy to miss. */
-  readonly otherPaths: readonly string[];
   readonly source: SourceFile;
   /** The source code from the route's declaration onwards. */
   readonly code: string;
@@ -99,8 +97,8 @@ function withPaths({ mount, own, source, code }: Found, prefixes: readonly strin
   // Also try the file's name as a prefix. A router that is mounted under its own name declares only paths such as `/`
   // and `/:id`.
   const paths = [...new Set([normal(mount, own), ...others, normal(own)])];
-  const [path = "/", ...otherPaths] = ranked(paths, (one) => Number(one === "/" && /Router\(/.test(source.text)));
-  return { path, otherPaths, source, code };
+  const [path = "/"] = ranked(paths, (one) => Number(one === "/" && /Router\(/.test(source.text)));
+  return { path, source, code };
 }
 
 /** Finds the routes of the Django views that accept POST. */

@@ -1,11 +1,10 @@
 /** The list of supported stores. To add a store, create a folder with a `store.ts` and add an entry here. */
 import { type Database, databasesIn, isMain } from "../store.ts";
-import type { ChangeLog } from "./changes/change-log.ts";
 import { mysql } from "./mysql/store.ts";
 import { postgres } from "./postgres/store.ts";
 import { redis } from "./redis/store.ts";
-import { type FileContext, pathOf, SQLITE_PREFIX, sqliteAccess } from "./sqlite/access.ts";
-import type { ChangeLogOptions, SqlAccess, Store } from "./store.ts";
+import { type FileContext, SQLITE_PREFIX, sqliteAccess } from "./sqlite/access.ts";
+import type { SqlAccess, Store } from "./store.ts";
 
 export { openFileLog } from "./files/open-log.ts";
 export { keepsBooksOfQueue, namesQueue, polledListOf } from "./redis/queue-keys.ts";
@@ -32,12 +31,6 @@ export function sqlAt(url: string, context?: FileContext): SqlAccess {
   const sql = storeAt(url)?.sql;
   if (sql === undefined) throw new Error(`expected a ${SQL_SCHEMES} URL`);
   return sql;
-}
-
-/** Opens a change log, or returns the reason why the store has none. */
-export async function changeLogAt(url: string, options: ChangeLogOptions): Promise<ChangeLog | string> {
-  if (!url.startsWith(SQLITE_PREFIX)) return storeAt(url)?.changeLog?.(url, options) ?? "the store has none";
-  return (await import("./sqlite/change-log.ts")).openChangeLog(pathOf(url, { directory: ".", names: {} }), options);
 }
 
 /** The databases that a benchmark measures. `urls` maps database names in the target file to their URLs. */

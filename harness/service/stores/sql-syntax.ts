@@ -1,13 +1,9 @@
-/** The dialect-specific SQL that `init` needs to find an operation's effects in a database. */
+/** The dialect-specific SQL that finds an operation's effects in a database. */
 export interface SqlSyntax {
   /**
    * A query that lists each readable column as `owner` (its table), `name`, and `type`. The names are quoted for SQL.
    */
   readonly columns: string;
-  /** SQL for the transaction that wrote a row. */
-  readonly transaction: string;
-  /** How to write `key` as a column name. */
-  readonly key: string;
   asText(column: string): string;
   /** Returns SQL that extracts the text at a JSON pointer from a JSON column. */
   inJson(column: string, pointer: string): string;

@@ -2,9 +2,6 @@
 export interface WrittenRow {
   /** The table name as written in SQL. */
   readonly table: string;
-  readonly isNew: boolean;
-  /** The same for rows that were committed together, or null if unknown. */
-  readonly transaction: string | null;
   readonly cells: readonly Cell[];
 }
 

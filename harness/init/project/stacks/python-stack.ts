@@ -5,7 +5,7 @@ import { ranked } from "../../../http/samples/sample.ts";
 import { isAside, type ProjectFiles, type SourceFile } from "../../../service/source/project-files.ts";
 import { schemaScript } from "../databases/sql-files.ts";
 import { pythonCommands, pythonWorkers } from "../documented-commands.ts";
-import { scheduledJobsIn } from "../scheduled-jobs.ts";
+import { scheduledScriptsIn } from "../scheduled-jobs.ts";
 import { hasFixedRedis, PYTHON_REDIS_FILES } from "../settings/hooks.ts";
 import { djangoSettings } from "./django-settings.ts";
 import { flaskCommand, flaskMigration } from "./flask-setup.ts";
@@ -71,7 +71,7 @@ export function pythonStack(files: ProjectFiles): Stack | null {
   const running = (one?: SourceFile): string | undefined =>
     one && `python3 -m ${moduleOf(one, one.path.startsWith(`${root}/`) ? root : ".")}`;
   // Scheduled programs do not count as migrations, although they may create the tables before their work.
-  const scheduled = scheduledJobsIn(files).map((job) => job.script);
+  const scheduled = scheduledScriptsIn(files);
   const script = (name: RegExp, work?: RegExp): string | undefined => {
     const isIt = ({ path, text }: SourceFile): boolean =>
       name.test(basename(path)) ||

@@ -43,13 +43,13 @@ test("a HAR file loses its mark, pseudo-headers, preflights, assets, and other h
   ];
   const { requests } = await read({ "export.json": `\ufeff${JSON.stringify({ log: { entries } })}` });
   const own = ownRequests(requests, (path) => path === "/orders");
-  expect(own).toMatchObject({ host: "shop.example", others: 3 });
-  expect(own.requests.map(({ request }) => request)).toEqual([
+  expect(own.map(({ host }) => host)).toEqual(own.map(() => "shop.example"));
+  expect(own.map(({ request }) => request)).toEqual([
     { method: "POST", path: "/orders?x=1", headers: { "x-tenant": "t1" }, body: '{"n":1.0,"t":"$${env:HOME}"}' },
     { method: "POST", path: "/login", headers: {}, body: '{"user":"a@b"}', isForm: true },
   ]);
-  expect(own.requests[0]?.reply?.body).toBe('{"id":7}');
-  expect(ownRequests(requests, () => false, "https://stats.example").requests).toHaveLength(3);
+  expect(own[0]?.reply?.body).toBe('{"id":7}');
+  expect(ownRequests(requests, () => false, "https://stats.example")).toHaveLength(3);
   expect(() => ownRequests(requests, () => false, "x.example")).toThrow("expected one of shop.example, stats.example");
 });
 

@@ -1,6 +1,6 @@
 import { parseJson, valueAt } from "../../../core/json.ts";
 import type { Reply } from "../../../http/actions/offers.ts";
-import { isAboutAccount, isLogin, isWrite } from "../../../http/actions/request/routes.ts";
+import { isAboutAccount, isLogin } from "../../../http/actions/request/routes.ts";
 import { isLoginPath } from "../../../http/samples/route-words.ts";
 import { REDIRECTS, type Sample } from "../../../http/samples/sample.ts";
 import { meantStatus } from "../../../model/target/inner-error.ts";
@@ -9,13 +9,12 @@ const PASSWORD_INPUT = /<input\b[^>]*\btype=["']?password/i;
 
 /**
  * Whether the request succeeded. A form redirects on success, but also to the login page. It can refuse with 200 by
- * showing itself again, and GraphQL refuses with 200 too. `before` is an earlier successful response to the request.
+ * showing itself again, and GraphQL refuses with 200 too.
  */
-export function hasWorked(request: Sample, { status, headers, body }: Reply, before?: Reply): boolean {
+export function hasWorked(request: Sample, { status, headers, body }: Reply): boolean {
   const isSignUp = isAboutAccount(request) && !isLogin(request);
   if (REDIRECTS.includes(status)) return isSignUp || !isLoginPath(headers["location"] ?? "");
-  const hasRedirected = isWrite(request) && REDIRECTS.includes(before?.status ?? 0);
-  if (hasRedirected ? /^\s*</.test(body) : isLogin(request) && PASSWORD_INPUT.test(body)) return false;
+  if (isLogin(request) && PASSWORD_INPUT.test(body)) return false;
   const meant = meantStatus({ status, body: { text: body } });
   return meant >= 200 && meant < 300 && valueAt(parseJson(body), "/errors/0/message") === undefined;
 }

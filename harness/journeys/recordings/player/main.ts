@@ -15,7 +15,11 @@ async function play(paths: readonly string[], url: URL): Promise<void> {
   const [first = ""] = paths;
   if (SAVED_JOURNEY.test(first)) return playJourney(await readSavedJourney(first), url);
   const recording = readTraffic(paths);
-  const { failed } = await linkJourney(ownRequests(recording.requests, () => false).requests, recording, url);
+  const { failed } = await linkJourney(
+    ownRequests(recording.requests, () => false),
+    recording,
+    url,
+  );
   if (failed.length > 0) throw new Failure("not-ready", failed.map(({ line, why }) => `${line}: ${why}`).join("\n"));
 }
 

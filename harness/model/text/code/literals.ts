@@ -1,4 +1,6 @@
 /** Finds the comments and the text literals of source code. It needs no valid program, so it also reads single lines. */
+
+import { nextMatch } from "../../../core/quoted.ts";
 import { NEVER, type Quote, type Syntax } from "./syntaxes.ts";
 
 /** Offsets in the code. `to` is the first that does not belong to the span. */
@@ -35,7 +37,7 @@ function readCode(reading: Reading, start: number, end: number): number {
   let depth = 0;
   let at = start;
   while (at < end && depth >= 0) {
-    const next = matchAt(MAY_OPEN, reading.code, at);
+    const next = nextMatch(MAY_OPEN, reading.code, at);
     if (next === null) return end;
     if (next[0] === "{") depth += 1;
     if (next[0] === "}") depth -= 1;
@@ -45,7 +47,7 @@ function readCode(reading: Reading, start: number, end: number): number {
 }
 
 function readComment({ code, syntax, found }: Reading, from: number): number | undefined {
-  const match = matchAt(syntax.comment, code, from);
+  const match = nextMatch(syntax.comment, code, from);
   if (match === null) return undefined;
   const to = from + match[0].length;
   const { text, block } = match.indices?.groups ?? {};
@@ -56,7 +58,7 @@ function readComment({ code, syntax, found }: Reading, from: number): number | u
 
 function readQuoted(reading: Reading, from: number): number | undefined {
   for (const quote of reading.syntax.quotes) {
-    const opening = matchAt(quote.opens, reading.code, from);
+    const opening = nextMatch(quote.opens, reading.code, from);
     if (opening !== null) return readText(reading, quote, opening);
   }
   return undefined;
@@ -68,7 +70,7 @@ function readText(reading: Reading, quote: Quote, opening: RegExpExecArray): num
   const stops = new RegExp(`${skipped}|(?<end>${quote.closes(opening)}|$)|(?<hole>${quote.hole ?? NEVER})`, "g");
   const parts: Span[] = [];
   let from = opening.index + opening[0].length;
-  for (let stop = matchAt(stops, code, from); stop !== null; stop = stops.exec(code)) {
+  for (let stop = nextMatch(stops, code, from); stop !== null; stop = stops.exec(code)) {
     const { end, hole } = stop.groups ?? {};
     if (end === undefined && hole === undefined) continue;
     parts.push({ from, to: stop.index });
@@ -78,9 +80,4 @@ function readText(reading: Reading, quote: Quote, opening: RegExpExecArray): num
   }
   found.push({ kind: "text", from: opening.index, to: from, parts });
   return from;
-}
-
-function matchAt(pattern: RegExp, code: string, at: number): RegExpExecArray | null {
-  pattern.lastIndex = at;
-  return pattern.exec(code);
 }

@@ -46,11 +46,7 @@ export async function ofDuplicates({ client, identity }: Trial): Promise<readonl
       "duplicates get a server error",
     );
   }
-  if (isRace) {
-    const actual = "duplicates get different successes";
-    const { seen } = withHarm(responses, RACE, actual, "");
-    responses = { ...withHarm(responses, RACE, actual, NEEDS_EFFECTS), race: { seen } };
-  }
+  if (isRace) responses = withHarm(responses, RACE, "duplicates get different successes", NEEDS_EFFECTS);
   return [responses, ofRetryAfter(conflicts)];
 }
 
@@ -77,17 +73,14 @@ function ofResponses(conflicts: readonly Exchange[], ofHandler: readonly Exchang
   };
 }
 
-/**
- * Adds harmful behaviour to an observation as `actual`. `value` stays unchanged, so the harm is never written into the
- * contract as a promise.
- */
+/** Adds harmful behaviour to an observation as `actual`. */
 function withHarm(
-  { promise, value, seen, isOpen }: Observation,
+  { promise, seen, isOpen }: Observation,
   happened: string,
   actual: string,
   claim = ", which a run reports",
 ): Observation {
-  return { promise, value, seen: `${happened}${claim}${isOpen ? "" : `; ${seen}`}`, actual };
+  return { promise, seen: `${happened}${claim}${isOpen ? "" : `; ${seen}`}`, actual };
 }
 
 function ofRetryAfter(conflicts: readonly Exchange[]): Observation {

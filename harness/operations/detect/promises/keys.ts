@@ -7,8 +7,6 @@ import { answered, type Observation, type Trial, unseen } from "./observation.ts
 const LENGTH_MAX = 1_025;
 /** The length of the shortest key that a run sends, unless keys must be UUIDs. */
 const SHORT = 17;
-/** The usual statuses for a bad key. They are proposed if the service responds with a server error. */
-const REFUSALS = [400, 422];
 const A_SERVER_ERROR = "a server error";
 
 export async function ofKeys(trial: Trial): Promise<readonly Observation[]> {
@@ -57,8 +55,7 @@ async function shortestTooLong(client: Client, known: number): Promise<Exchange 
 function ofMissing(missing: Exchange): Observation {
   const seen = `without a key: ${missing.shown}`;
   if (missing.isSuccess) return { promise: "key.missing", value: "executes", seen };
-  if (missing.isError)
-    return { promise: "key.missing", value: REFUSALS, actual: A_SERVER_ERROR, seen: `${seen}, which a run reports` };
+  if (missing.isError) return { promise: "key.missing", actual: A_SERVER_ERROR, seen: `${seen}, which a run reports` };
   return missing.isRefusal ? answered("key.missing", [missing], seen) : unseen("key.missing", seen);
 }
 
@@ -69,13 +66,11 @@ function ofMalformed(bad: Readonly<Record<string, Exchange>>): Observation {
   const all = Object.values(bad);
   if (all.every(({ isRefusal }) => isRefusal)) return answered("key.malformed", all, seen);
   if (all.some(({ isError }) => isError)) {
-    // Promises a refusal only if no key was accepted. The scenario sends all these keys, and would report one that the
-    // service accepts on purpose.
+    // A run checks for a refusal only if no key was accepted. The scenario sends all these keys, and would report one
+    // that the service accepts on purpose.
     const isChecked = !all.some(({ isSuccess }) => isSuccess);
-    const refusals = all.filter(({ isRefusal }) => isRefusal).map(({ answer }) => answer.status);
     return {
       promise: "key.malformed",
-      value: isChecked ? [...new Set([...refusals, ...REFUSALS])] : "undocumented",
       actual: A_SERVER_ERROR,
       seen: `a malformed key gets a server error (${seen})${isChecked ? ", which a run reports" : ""}`,
     };
@@ -94,10 +89,9 @@ async function ofFormat(client: Client, short: Exchange): Promise<Observation> {
 function ofLength(tooLong: Exchange | null): Observation {
   if (tooLong === null) return unseen("key.maxLength", `a key of ${LENGTH_MAX} characters was accepted`);
   const value = tooLong.key.length - 1;
-  // Propose the failing length as `maxLength`. A run sends keys of that length, and so reports the server error.
   if (tooLong.isError) {
     const seen = `a key of ${value + 1} characters got ${tooLong.shown}, which a run reports. Write \`maxLength: ${value}\` when it gets a 4xx, or to accept this`;
-    return { promise: "key.maxLength", value: value + 1, actual: value, seen };
+    return { promise: "key.maxLength", actual: value, seen };
   }
   return { promise: "key.maxLength", value, seen: `${value} characters were accepted; ${value + 1}: ${tooLong.shown}` };
 }

@@ -3,57 +3,44 @@ import { matchesAny, type ResponsePattern } from "../../../model/target/contract
 import type { Client, Exchange } from "../client.ts";
 import type { Identity } from "../identity.ts";
 
-/**
- * The default of each promise that was not observed, taken from the `neutral` contract. The order is the same as in a
- * target file.
- */
-export const UNSEEN = {
-  "key.missing": "undocumented",
-  "key.malformed": "undocumented",
-  "key.maxLength": "undocumented",
-  "key.format": "uuid",
-  "key.caseSensitive": "undocumented",
-  "scope.caller": "undocumented",
-  "scope.endpoint": "undocumented",
-  "scope.query": "undocumented",
-  "replay.body": "current-state",
-  "replay.statuses": [200],
-  "replay.headers": [],
-  "replay.marker": null,
-  "inFlight.answers": "undocumented",
-  "inFlight.retryAfter": "optional",
-  fingerprint: "undocumented",
-  mismatch: "undocumented",
-  mismatchInFlight: "undocumented",
-  "stored.validation": "undocumented",
-  "stored.failedBeforeEffect": "undocumented",
-  "stored.declined": "undocumented",
-  retentionMs: "undocumented",
-  afterRetention: "undocumented",
-  leaseMs: "undocumented",
-  internalHeaders: [],
-} as const;
+/** The promises of a contract, in the order of a target file. */
+export const PROMISES = [
+  "key.missing",
+  "key.malformed",
+  "key.maxLength",
+  "key.format",
+  "key.caseSensitive",
+  "scope.caller",
+  "scope.endpoint",
+  "scope.query",
+  "replay.body",
+  "replay.statuses",
+  "replay.headers",
+  "replay.marker",
+  "inFlight.answers",
+  "inFlight.retryAfter",
+  "fingerprint",
+  "mismatch",
+  "mismatchInFlight",
+  "stored.validation",
+  "stored.failedBeforeEffect",
+  "stored.declined",
+  "retentionMs",
+  "afterRetention",
+  "leaseMs",
+  "internalHeaders",
+] as const;
 
-export type PromiseName = keyof typeof UNSEEN;
+export type PromiseName = (typeof PROMISES)[number];
 
 export interface Observation {
   readonly promise: PromiseName;
-  /** The value to write into the target file. */
-  readonly value: unknown;
+  /** The value that a contract needs for this behaviour. Absent if `actual` is set. */
+  readonly value?: unknown;
   /** Describes the observed behaviour for the user. */
   readonly seen: string;
-  /**
-   * Set if the observed behaviour would harm a client. The target file then promises `value` instead, so that a run
-   * reports the difference.
-   */
+  /** Set if the observed behaviour would harm a client, so that no contract should promise it. */
   readonly actual?: unknown;
-  /** Set if a retry was refused: a message with the response, and the setting that would accept it. */
-  readonly refusedRetry?: string;
-  /**
-   * Set if concurrent duplicates got different successes. `seen` is the wording for a target file whose run can read
-   * the effects.
-   */
-  readonly race?: { readonly seen: string };
   /** Set if no observation decides the promise. */
   readonly isOpen?: true;
   /** Whether the contract's value allows what was seen. By default it must equal or include the observed value. */
@@ -68,7 +55,7 @@ export interface Trial {
 }
 
 export function unseen(promise: PromiseName, seen: string): Observation {
-  return { promise, value: UNSEEN[promise], seen, isOpen: true };
+  return { promise, seen, isOpen: true };
 }
 
 /** An observation for a promise whose value is a list of responses. */

@@ -1,31 +1,17 @@
 /** Infers a contract from how a service treats keys. Promises that no request reveals stay `undocumented`. */
 import { setTimeout as sleep } from "node:timers/promises";
 import { Failure } from "../../../core/fail.ts";
-import { type Client, type Exchange, refusalOf } from "../client.ts";
+import { type Client, refusalOf } from "../client.ts";
 import { Identity } from "../identity.ts";
 import { ofDuplicates } from "./duplicates.ts";
 import { ofKeys } from "./keys.ts";
-import { type Observation, type PromiseName, UNSEEN, unseen } from "./observation.ts";
+import { type Observation, PROMISES, type PromiseName, unseen } from "./observation.ts";
 import { ofReplay } from "./retries.ts";
 import { ofError, ofPayloads, ofScope } from "./reuse.ts";
 import { sendSettled } from "./settled.ts";
 
 /** The wait before a failed retry is sent again. A busy service may store its response this long after sending it. */
 const STORED_LATE_MS = 1_000;
-
-/** Thrown if an ordinary request with a new key fails, although earlier requests succeeded. */
-export class PlainRequestFailed extends Failure {
-  readonly exchange: Exchange;
-
-  constructor(method: string, exchange: Exchange) {
-    super(
-      "not-ready",
-      `${method} ${exchange.path} got ${exchange.shown}, expected a success: check the request and its user`,
-      { refusal: refusalOf(exchange, "repeat") },
-    );
-    this.exchange = exchange;
-  }
-}
 
 const WHY_UNSEEN: Partial<Record<PromiseName, string>> = {
   "scope.caller": "not tried: it needs a second user",
@@ -43,7 +29,12 @@ export async function observe(client: Client, earlier?: Client): Promise<readonl
   const { query, invalid, fails, request } = client.operation;
   const [other, first] = [await client.send(), await sendSettled(client)];
   const failed = [other, first].find(({ isSuccess }) => !isSuccess);
-  if (failed !== undefined) throw new PlainRequestFailed(request.method, failed);
+  if (failed !== undefined)
+    throw new Failure(
+      "not-ready",
+      `${request.method} ${failed.path} got ${failed.shown}, expected a success: check the request and its user`,
+      { refusal: refusalOf(failed, "repeat") },
+    );
   const trial = { client, first, identity: new Identity(first, other) };
   let retry = await client.send({ operation: first.operation });
   if (!retry.isSuccess) {
@@ -72,7 +63,7 @@ export type SamePromise = readonly [Observation, ...Observation[]];
 
 /** Groups the observations of all operations by promise. */
 export function byPromise(observations: readonly Observation[]): readonly SamePromise[] {
-  return (Object.keys(UNSEEN) as PromiseName[]).map((promise) => {
+  return PROMISES.map((promise) => {
     const [first = unseen(promise, WHY_UNSEEN[promise] ?? "not tried"), ...others] = observations.filter(
       (one) => one.promise === promise,
     );

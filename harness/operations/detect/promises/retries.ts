@@ -17,11 +17,9 @@ export function ofReplay(
   if (!identity.isSame(first, retry)) {
     const seen = `a retry ${retry.isSuccess ? "got a different response than the first request" : `got ${retry.shown}`}, which a run reports`;
     const actual = "a retry does not get the first response";
-    const value = retry.isSuccess ? "verbatim" : "current-state";
-    if (!retry.isRefusal) return [{ promise: "replay.body", value, seen, actual }];
+    if (!retry.isRefusal) return [{ promise: "replay.body", seen, actual }];
     const advice = alreadyDoneAdvice(after, client.operation.invalidStatus, invalid?.answer);
-    const refusedRetry = `a retry got ${retry.shown}. ${advice}`;
-    return [{ promise: "replay.body", value, seen: `${seen}. ${advice}`, actual, refusedRetry }];
+    return [{ promise: "replay.body", seen: `${seen}. ${advice}`, actual }];
   }
   const isRepeated = (name: string): boolean =>
     before.headers[name.toLowerCase()] === after.headers[name.toLowerCase()];
@@ -47,7 +45,6 @@ export function ofReplay(
       seen: `a retry repeated ${repeated.join(" and ") || "no header"}`,
       fits: (claimed) => (claimed as readonly string[]).every(isRepeated),
       ...(!isRepeated("location") && {
-        value: present,
         actual: repeated,
         seen: "a retry lost the location, which a run reports",
       }),

@@ -33,15 +33,9 @@ export async function ofPayloads({ client, identity }: Trial): Promise<readonly 
   const all = await client.send({ operation: first.operation, payload: { kind: "other" } });
   if (all.isRefusal && !isRefusedAlike(all, await client.sendTwin(first, { payload: { kind: "other" } }))) {
     const lacking = `${seen}, although other fields are compared, which a run reports`;
-    const { value } = await ofMismatch(client, all, seen);
     return [
       { promise: "fingerprint", value: "canonical", seen: `other fields than ${field} are compared` },
-      {
-        promise: "mismatch",
-        value: Array.isArray(value) ? value : [all.answer.status],
-        actual: ACCEPTED,
-        seen: lacking,
-      },
+      unpromised(ACCEPTED, lacking),
     ];
   }
   if (!identity.isSame(first, other)) {
@@ -51,7 +45,6 @@ export async function ofPayloads({ client, identity }: Trial): Promise<readonly 
   return [
     {
       promise: "fingerprint",
-      value: "undocumented",
       actual: "none",
       seen: `a used key with another ${field} got the first response, which a run reports. Write \`fingerprint: none\` if only the key counts by design`,
     },
@@ -60,7 +53,7 @@ export async function ofPayloads({ client, identity }: Trial): Promise<readonly 
 }
 
 function unpromised(actual: string, seen: string): Observation {
-  return { promise: "mismatch", value: "undocumented", actual, seen };
+  return { promise: "mismatch", actual, seen };
 }
 
 async function ofSpellings({ client, identity, first }: Trial): Promise<Observation> {
@@ -109,7 +102,6 @@ export async function ofScope(
   if (!isShared) return unseen(promise, seenAs(equal));
   return {
     promise,
-    value: ["separate", "mismatch"],
     actual: ["shared"],
     seen: `${seenAs(equal)} with the first response, which a run reports. Write \`[shared]\` if you mean this`,
   };

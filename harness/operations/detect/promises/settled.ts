@@ -9,14 +9,11 @@ import type { Client, Exchange } from "../client.ts";
 /** The wait is as long as the service's slowest response, within these limits. */
 const STORED_WITHIN_MS = { least: 100, most: 500 };
 
-export async function settled({ traffic }: Client, moreMs = 0): Promise<void> {
-  const ms = Math.min(STORED_WITHIN_MS.most, Math.max(STORED_WITHIN_MS.least, traffic.slowestMs));
-  await sleep(ms + moreMs, undefined, { signal: traffic.signal });
-}
-
 /** Sends a request and waits for late writes, so that its key can be reused. */
 export async function sendSettled(client: Client, plan: Partial<AttemptPlan> = {}): Promise<Exchange> {
   const exchange = await client.send(plan);
-  await settled(client);
+  const { slowestMs, signal } = client.traffic;
+  const ms = Math.min(STORED_WITHIN_MS.most, Math.max(STORED_WITHIN_MS.least, slowestMs));
+  await sleep(ms, undefined, { signal });
   return exchange;
 }

@@ -95,9 +95,6 @@ export function summaryOf(
       ...(isLost ? [WATCH_LOST] : []),
     ],
     footprints: all.map(({ operation, part }) => ({ operation, name: part.name, role: part.role, seen: seenOf(part) })),
-    perAttempt: all.flatMap(({ part }) =>
-      part.isPerAttempt && !part.isOptional && part.role !== "background" ? part.name : [],
-    ),
     warnings: [...footprints].flatMap(([operation, footprint]) => {
       // A main write that was only guessed from its name counts as unknown, so the user is still asked.
       const isBlind = (footprint.main?.isGuessed ?? true) && !hasOtherSource(run, operation);

@@ -8,8 +8,6 @@ export const syntax: SqlSyntax = {
   columns: `
     select ${inBackticks("table_name")} as owner, ${inBackticks("column_name")} as name, data_type as type
     from information_schema.columns where table_schema = database() order by 1, ordinal_position`,
-  transaction: "null",
-  key: "`key`",
   asText: (column) => `cast(${column} as char)`,
   inJson: (column, pointer) => {
     const steps = stepsOf(pointer).map((step) => (/^\d+$/.test(step) ? `[${step}]` : `.${JSON.stringify(step)}`));

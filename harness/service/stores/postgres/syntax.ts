@@ -10,8 +10,6 @@ export const syntax: SqlSyntax = {
       and relnamespace::regnamespace::text !~ '^(pg_|information_schema$)'
       and has_schema_privilege(relnamespace, 'usage') and has_table_privilege(attrelid, 'select')
     order by 1, attnum`,
-  transaction: "xmin::text",
-  key: "key",
   asText: (column) => `${column}::text`,
   inJson: (column, pointer) => `${column} #>> array[${stepsOf(pointer).map(sqlText).join(", ")}]`,
 };

@@ -26,8 +26,6 @@ const syntax: SqlAccess["syntax"] = {
     select ${quoted("t.name")} as owner, ${quoted("c.name")} as name, lower(c.type) as type
     from sqlite_schema t, pragma_table_info(t.name) c
     where t.type = 'table' and t.rootpage > 0 and t.name not like 'sqlite%' order by 1, c.cid`,
-  transaction: "null",
-  key: '"key"',
   asText: (column) => `cast(${column} as text)`,
   inJson: (column, pointer) => {
     const steps = stepsOf(pointer).map((step) => (/^\d+$/.test(step) ? `[${step}]` : `.${JSON.stringify(step)}`));
