@@ -80,6 +80,9 @@ h1 { -webkit-line-clamp: 6; }
 @media (max-width: 760px) {
 h1.result { font-size: 23px; line-height: 28px; }
 }
+@media (min-width: 1041px) {
+.legend.narrow { display: none; }
+}
 @media (forced-colors: active) {
 .curve, .whisker, .zero, .open, .naive, .level { stroke: CanvasText !important; }
 .dot, .harm-bar, .held-dot, .broken-dot { fill: CanvasText; }

@@ -12,8 +12,10 @@ const CALLS = `
     and query not like '%pg_stat_statements%'
   group by queryid`;
 
-const SIZE = `
-  select oid::regclass::text as name, pg_table_size(oid)::float8 as row, pg_indexes_size(oid)::float8 as index
+/** The first page of an index holds no entries. */
+const TABLE = `
+  select oid::regclass::text as name,
+    (select coalesce(sum(pg_relation_size(indexrelid) - 8192), 0)::float8 from pg_index where indrelid = pg_class.oid) as index
   from pg_class where lower(relname) = $1 and relkind = 'r' order by pg_total_relation_size(oid) desc limit 1`;
 
 /** Returns the reason if the server does not count statements. */
@@ -35,11 +37,12 @@ export async function statementCounter(url: string): Promise<CommandCounter | st
   }
 }
 
-/** The size of a table and of its indexes, in whole pages. `table` is in lower case. */
+/** The bytes of the rows of a table, and the pages of its indexes. `table` is in lower case. */
 export async function tableSize(url: string, table: string): Promise<StoreBytes & { readonly records: number }> {
   await using session = await PostgresSession.open(url);
-  const [found] = (await session.query<StoreBytes & { name: string }>(SIZE, [table])).rows;
+  const [found] = (await session.query<{ name: string; index: number }>(TABLE, [table])).rows;
   if (found === undefined) return { records: 0, row: 0, index: 0 };
-  const { rows } = await session.query<{ records: number }>(`select count(*)::float8 as records from ${found.name}`);
-  return { records: rows[0]?.records ?? 0, row: found.row, index: found.index };
+  const sums = `select count(*)::float8 as records, sum(pg_column_size(one.*))::float8 as row from ${found.name} one`;
+  const [sum] = (await session.query<{ records: number; row: number | null }>(sums)).rows;
+  return { records: sum?.records ?? 0, row: sum?.row ?? 0, index: found.index };
 }
