@@ -3,6 +3,7 @@
 /** These defects break only a contract, so their journeys keep it. All others run without one. */
 export const NEED_CONTRACT: readonly string[] = [
   "amount-rounded",
+  "blind-takeover",
   "collation-folds-keys",
   "decline-retried",
   "disconnect-releases-key",
@@ -50,6 +51,8 @@ export const SYMPTOMS: readonly (readonly [RegExp, readonly string[]])[] = [
   [/repeat/, ["total-applied-twice"]],
   [/lost reply/, ["redis-write-resent"]],
   [/every retry is refused after a crash/, ["takeover-only-once"]],
+  [/another \w+|other request/, ["takeover-ignores-payload"]],
+  [/long key/, ["insert-ignore-truncates"]],
   [/stays in progress/, ["validation-error-blocks-key"]],
   [/suffix/, ["key-suffix-collides"]],
   [/second credential/, ["scope-by-token"]],

@@ -41,6 +41,10 @@ function asInProduction({ contract, tables: _, ...file }: TargetFile, hasContrac
   return { ...file, start, ...(hasContract && { contract: { ...Object(contract), ...times } }) } as TargetFile;
 }
 
+/** A correct service gets its operation with a call, because that has more ways to raise a false alarm. */
 function isAboutCalls({ declared = [], seenIn = [] }: Shipped): boolean {
-  return [...declared, ...seenIn].some((id) => /downstream|blind|processor|call\b|resource|reconciler/.test(id));
+  return (
+    declared.length === 0 ||
+    [...declared, ...seenIn].some((id) => /downstream|blind|processor|call\b|resource|reconciler/.test(id))
+  );
 }

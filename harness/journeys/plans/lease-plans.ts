@@ -104,7 +104,8 @@ export function lateTakeoverTrial(
  */
 export function failedTakeoverTrial(member: string, at: HandlerPoint, pauseMs: number): TrialPlan {
   const members = [member, member, member];
-  return trialOf("interleaving", [{ do: "overtake", members, at, pauseMs, otherFails: true }]);
+  // All three requests may be refused. As after any fault, their client must then retry until the lease has ended.
+  return trialOf("fault", [{ do: "overtake", members, at, pauseMs, otherFails: true }]);
 }
 
 /**
