@@ -9,6 +9,8 @@ export const NEED_CONTRACT: readonly string[] = [
   "disconnect-releases-key",
   "internal-header-obeyed",
   "invalid-requests-collide",
+  "lease-on-app-clock",
+  "long-answer-cut",
   "original-headers-lost",
 ];
 
@@ -61,6 +63,8 @@ export const SYMPTOMS: readonly (readonly [RegExp, readonly string[]])[] = [
   [/paid-in-full/, ["payment-drops-cents"]],
 ];
 
+const OF_STRIPE = "`init` cannot complete a journey whose Stripe mock sends the webhooks";
+
 /** Why a quick run of a journey does not show each of the other defects. */
 export const NOT_AS_JOURNEYS: Readonly<Record<string, string>> = {
   "busy-store-skips-key": "it needs a load",
@@ -72,6 +76,11 @@ export const NOT_AS_JOURNEYS: Readonly<Record<string, string>> = {
   "consumer-without-inbox": "a run cannot restore Kafka",
   "resharded-between-retries": "a journey deploys no other version",
   "outbox-per-delivery": "its relay sends nothing, so the run is inconclusive and asks for the receiver",
+  "return-races-webhook": OF_STRIPE,
+  "stale-event-wins": OF_STRIPE,
+  "two-events-two-credits": OF_STRIPE,
+  "webhook-before-commit": OF_STRIPE,
+  "webhook-echoes-call": OF_STRIPE,
   "claim-not-durable": "--quick never crashes the database",
   "cache-decides": "no trial makes Redis lose a key",
   "reconciler-completes-anyway": "no trial pauses the job that recovers a failed request",
