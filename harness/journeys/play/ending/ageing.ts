@@ -5,7 +5,7 @@
 import type { TrialReview } from "../../../model/run/route-facts.ts";
 import { POLL_MS_MAX } from "../background/polls.ts";
 import type { Play } from "../play.ts";
-import { AGES_MS, type Ending, isWrong, patienceMsOf } from "./ending.ts";
+import { AGES_MS, type Ending, isWrong, patienceMsOf, recoversFromFault } from "./ending.ts";
 import { jobsOnRowsOf } from "./next-runs.ts";
 import { needsRetry, type Retries } from "./retrying.ts";
 import { settledReview } from "./settling.ts";
@@ -32,7 +32,7 @@ function mayAgeHelp(play: Play, review: TrialReview): boolean {
   const { kind } = play.trial.plan;
   if (review.isFinal) return false;
   const lacksWork = isWrong(review) && !review.hasSurplus;
-  return kind === "fault" || (lacksWork && kind !== "variation" && !mayBeRightlyRefused(play, review));
+  return recoversFromFault(play) || (lacksWork && kind !== "variation" && !mayBeRightlyRefused(play, review));
 }
 
 /**

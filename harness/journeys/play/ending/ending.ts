@@ -37,6 +37,11 @@ export function isDisturbed({ trial }: Play): boolean {
   return ["fault", "order", "early"].includes(trial.plan.kind);
 }
 
+/** Whether the client goes on as after a fault. An error during a pause counts if no attempt has succeeded. */
+export function recoversFromFault({ trial, end, open }: Play): boolean {
+  return trial.plan.kind === "fault" || (end.hasLateFault === true && open.length > 0);
+}
+
 /** For how long a client retries. */
 export function patienceMsOf({ setting, trial }: Play): number {
   return trial.plan.patienceMs ?? setting.service.target.file.patienceMs ?? AGES_MS.claim;

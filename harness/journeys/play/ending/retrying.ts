@@ -5,7 +5,15 @@
 
 import type { TrialReview } from "../../../model/run/route-facts.ts";
 import { POLL_MS_MAX } from "../background/polls.ts";
-import { comesBackMsOf, type Ending, isDisturbed, isWrong, patienceMsOf, REAL_WAIT_MS } from "./ending.ts";
+import {
+  comesBackMsOf,
+  type Ending,
+  isDisturbed,
+  isWrong,
+  patienceMsOf,
+  REAL_WAIT_MS,
+  recoversFromFault,
+} from "./ending.ts";
 import { settledReview } from "./settling.ts";
 
 export class Retries {
@@ -60,7 +68,7 @@ export class Retries {
   #retrying({ hasSurplus }: TrialReview): readonly string[] {
     const { play, scheduled } = this.#ending;
     const { kind } = play.trial.plan;
-    if (kind === "fault") return scheduled === undefined ? play.open : [...play.open, scheduled];
+    if (recoversFromFault(play)) return scheduled === undefined ? play.open : [...play.open, scheduled];
     const isRefusalMeant = kind === "variation" || kind === "repeat";
     return isRefusalMeant || hasSurplus ? [] : play.open;
   }
