@@ -46,6 +46,7 @@ import {
   finishedJobTaken,
   ignoredGuard,
   keysInMemory,
+  lateKeyInMemory,
   limitBeforeKey,
   recognisedRepeat,
   unguardedRepeat,
@@ -93,6 +94,7 @@ const RULES: Readonly<Record<FailedTrial["route"]["disturbance"], readonly Rule[
     unlockedRead,
     ignoredGuard,
     racingFunctions,
+    lateKeyInMemory,
   ],
   order: [earlyEvent, lateEvent],
   fault: [

@@ -57,6 +57,7 @@ export function reviewTrial(group: RouteGroup, trial: RouteTrial): TrialReview {
     wrong: wrongPlacesOf(assessment),
     columns: wrongColumnsOf(assessment),
     circumstance: level === "failure" ? trial.end.circumstance : undefined,
+    needsTwoReplicas: trial.end.needsTwoReplicas,
     hasSurplus: worst.some(isSurplus),
     hasOtherValue: level !== "note" && worst.some(({ side, change }) => side === "other" && change.kind === "insert"),
     isFinal: level === "failure" && hasOnlyExtraCalls(assessment, worst),

@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import type { TrialReview } from "../../model/run/route-facts.ts";
 import { AFTER_ALL_WORK, type TrialFamily } from "../../model/run/trial-identity.ts";
-import { sequenceTrial } from "../plans/route-plans.ts";
+import { faultTrial, sequenceTrial } from "../plans/route-plans.ts";
 import { Findings } from "./findings.ts";
 
 const named = (family: TrialFamily) => ({
@@ -53,6 +53,22 @@ test("a trial that harms a further column of the same table does not follow from
   const findings = afterFailures("repeat", inColumns("wallets.balance"));
   expect(findings.followsFromFailure(named("fault"), inColumns("wallets.balance"))).toBe(true);
   expect(findings.followsFromFailure(named("fault"), inColumns("wallets.balance", "wallets.credit"))).toBe(false);
+});
+
+test("a repeat that fails only on a second replica keeps later trials on one, and explains only faults that need a stored key", () => {
+  const wrong = reviewOf("orders: extra");
+  const findings = afterFailures("repeat", { ...wrong, needsTwoReplicas: true });
+  const at = { kind: "commit", place: "orders" } as const;
+  const plans = (["write-refused", "kill", "reply-lost"] as const).map((id) =>
+    findings.fitted(faultTrial("A", { id, at })),
+  );
+  expect(plans.map(({ staysOnReplica }) => staysOnReplica)).toEqual([true, true, true]);
+  expect(plans.map((plan) => findings.followsFromFailure({ ...named("fault"), plan }, wrong))).toEqual([
+    false,
+    true,
+    true,
+  ]);
+  expect(afterFailures("repeat", wrong).fitted(named("fault").plan).staysOnReplica).toBeUndefined();
 });
 
 const doubledIn = (circumstance: string) => reviewOf("orders: extra", { circumstance });

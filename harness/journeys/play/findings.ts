@@ -39,9 +39,16 @@ export class Findings {
   readonly wrongStops = new Set<number>();
   readonly #seen: { readonly family: string; readonly review: TrialReview }[] = [];
   #failures: FailedPlan[] = [];
+  /** Whether a repeat has failed only because it went to another replica, as it does if the keys are in memory. */
+  #hasKeysPerReplica = false;
 
   get failureCount(): number {
     return this.#failures.length;
+  }
+
+  /** Keeps a trial on one replica if a second one would fail it in any case, and so hide each further defect. */
+  fitted(plan: TrialPlan): TrialPlan {
+    return this.#hasKeysPerReplica && !plan.crossesReplicas ? { ...plan, staysOnReplica: true } : plan;
   }
 
   /** Whether an earlier trial of the same family had the same result in the same circumstance. */
@@ -58,6 +65,7 @@ export class Findings {
 
   add(trial: NamedPlan, review: TrialReview): void {
     this.#seen.push({ family: familyOf(trial), review });
+    if (trial.identity.family === "repeat" && review.needsTwoReplicas) this.#hasKeysPerReplica = true;
   }
 
   addFailure(failure: FailedPlan): void {
@@ -73,6 +81,7 @@ export class Findings {
     this.#failures = this.#failures.filter((one) => one.stillFails());
     if (this.#failures.length === length) return false;
     this.#seen.length = 0;
+    this.#hasKeysPerReplica &&= this.hasFailed("repeat");
     return true;
   }
 
@@ -171,7 +180,8 @@ function faultIn({ steps: [step] }: TrialPlan): string | undefined {
  * For example, a retry after a fault includes a plain repeat, and an expired lease includes a race of duplicates.
  */
 function contains({ plan, identity: { family, hasDuplicate } }: NamedPlan, part: NamedPlan): boolean {
-  if (part.identity.family === "repeat") return !WITHOUT_REPEAT.includes(family);
+  const avoidsPart = plan.staysOnReplica && !part.plan.staysOnReplica && !needsStoredKey(plan);
+  if (part.identity.family === "repeat") return !WITHOUT_REPEAT.includes(family) && !avoidsPart;
   const isOfJob = plan.steps.flatMap(membersIn).length === 1;
   if (part.identity.family === "job-race") return family === "lease" && isOfJob;
   const isDisconnect = plan.steps.some((step) => step.do === "fail" && step.fault.form === "disconnect");
@@ -179,4 +189,12 @@ function contains({ plan, identity: { family, hasDuplicate } }: NamedPlan, part:
     part.identity.family === "duplicate-race" &&
     (hasDuplicate === true || isDisconnect || (family === "lease" && !isOfJob))
   );
+}
+
+/** Whether even one process passes only with a key in its database: a kill loses its memory, or it misses a commit. */
+function needsStoredKey(plan: TrialPlan): boolean {
+  const missesCommit = plan.steps.some(
+    (step) => step.do === "fail" && step.fault.id === "reply-lost" && step.fault.at.kind === "commit",
+  );
+  return hasKill(plan) || missesCommit;
 }

@@ -167,16 +167,22 @@ export class Play {
     return sent === own ? own : (sign?.(sent) ?? sent);
   }
 
+  /** How many replicas get the requests of this play. */
+  get replicas(): number {
+    const { crossesReplicas, staysOnReplica } = this.trial.plan;
+    if (crossesReplicas) return this.setting.service.running.urls.length;
+    return staysOnReplica ? 1 : this.setting.learnt.replicas;
+  }
+
   /** Sends the named requests simultaneously, spread over the replicas from `replica` onwards. */
   async send(names: readonly string[], replica: number, options: SendOptions = {}): Promise<readonly ReadResponse[]> {
-    const { target, service, requests, learnt, controlRuns } = this.setting;
+    const { target, service, requests, controlRuns } = this.setting;
     await target.signIns.renewFor(names.map((name) => requests.named(name).request));
-    const replicas = this.trial.plan.crossesReplicas ? service.running.urls.length : learnt.replicas;
     const { isOneReplica, isThroughLink = false, isFaulted = false, delayMs = 0, hangsUp } = options;
     await target.waits.untilUp();
     const members = names.map((name) => this.memberOf(name));
     const built = members.map((member, at) => {
-      const one = this.trial.build(member, (replica + (isOneReplica ? 0 : at)) % replicas);
+      const one = this.trial.build(member, (replica + (isOneReplica ? 0 : at)) % this.replicas);
       const [{ attempt, job }, tookMs] = [requests.named(member.name), controlRuns.baselineMsOf(member.name)];
       const abortAfterMs = GIVES_UP.ms + GIVES_UP.times * tookMs + delayMs + 2 * this.rivalPatienceMs;
       const abort = hangsUp ? { abortAfterMs: 0, abortSince: hangsUp } : { abortAfterMs };

@@ -213,7 +213,8 @@ export class RouteRun {
     return null;
   }
 
-  async #try(plan: TrialPlan, isGuess = false): Promise<Played | null> {
+  async #try(given: TrialPlan, isGuess = false): Promise<Played | null> {
+    const plan = this.findings.fitted(given);
     for (const sequence of plan.expects ?? []) await this.setting.baselines.of(sequence, plan);
     const first = await reachedPlay(this.player, plan, isGuess);
     if (first === "missed") this.noteMissed(plan);
@@ -241,15 +242,15 @@ export class RouteRun {
    * Runs a trial for another environment. Returns false, and records nothing, if it misses its breakpoint or is wrong
    * twice. That environment then plays it in its order, so the same trial shows a defect in each run.
    */
-  async tryUnlessWrong(plan: TrialPlan): Promise<boolean> {
-    const { player } = this;
+  async tryUnlessWrong(given: TrialPlan): Promise<boolean> {
+    const [{ player }, plan] = [this, this.findings.fitted(given)];
     const first = this.findings.wouldHang(player.named(plan)) ? null : await player.play(plan, false);
     if (first === null) return false;
     if (isWrong(await player.reviewInFull(first))) {
       const again = await player.play(plan, false);
       if (again === null || isWrong(await player.reviewInFull(again))) return false;
     }
-    await this.turn.play(plan, () => this.#conclude(plan, first));
+    await this.turn.play(given, () => this.#conclude(plan, first));
     return true;
   }
 

@@ -413,6 +413,8 @@ export interface TrialReview {
   readonly columns?: readonly string[] | undefined;
   /** As in the end of the trial, but only for a failure. */
   readonly circumstance?: string | undefined;
+  /** As in the end of the trial. */
+  readonly needsTwoReplicas?: true | undefined;
   /** Whether an effect happened too often, which waiting is unlikely to repair. */
   readonly hasSurplus: boolean;
   /**

@@ -55,6 +55,8 @@ export interface TrialPlan {
    * result.
    */
   readonly crossesReplicas?: true;
+  /** Journeys only: send each request to the first replica, because the second one is known to miss its keys. */
+  readonly staysOnReplica?: true;
   /** Journeys only: the trial retries the request that used up a limit, such as the last seat. */
   readonly isRetryAtLimit?: true;
   /** Journeys only: wait this long at the end for a delayed write, even if the state looks correct. */

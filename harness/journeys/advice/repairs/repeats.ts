@@ -86,6 +86,19 @@ export function keysInMemory({ trial, last, effects }: Seen): Repair | undefined
   };
 }
 
+/** Detects two copies that both run in the one process that has their key in its memory. */
+export function lateKeyInMemory({ trial, violation, effects }: Seen): Repair | undefined {
+  const isOfCopies = trial.end.identity?.family === "duplicate-race" && violation.harm === "twice";
+  if (!trial.plan?.staysOnReplica || !isOfCopies) return undefined;
+  return {
+    id: "atomic-claim",
+    about: effects.at(-1)?.step,
+    title: "claim the key before the work begins",
+    text: "Look the key up and mark it as pending in one step, before this write. Let a duplicate wait, or respond with 409.",
+    facts: ["A later repeat to the same replica is safe. Two copies at once both run there."],
+  };
+}
+
 export function unrecordedRequest(seen: Seen): Repair | undefined {
   const { group, trial, violation, first, last } = seen;
   const again = last.find((one) => isLasting(one) && first.some(({ step }) => step.text === one.step.text));

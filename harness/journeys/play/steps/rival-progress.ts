@@ -33,7 +33,7 @@ export class RivalProgress {
   constructor(play: Play, replica: number, stillMs: number, member?: string) {
     this.#member = member;
     this.#play = play;
-    this.#replica = replica % play.setting.learnt.replicas;
+    this.#replica = replica % play.replicas;
     this.#stillMs = stillMs;
     this.#from = play.target.gate.timeline.length;
   }
