@@ -94,3 +94,19 @@ test.each([
   const route = group({ A201: [order()], "A201 B201": [order(), order()] }, KEYED);
   expect(levelOf(route, { ...variation("", { responses }), sent })).toBe(level);
 });
+
+test.each([
+  ["header", { isPlainError: true }, "failure"],
+  ["header", {}, "right"],
+  ["field", { isPlainError: true }, "right"],
+] as const)("with a key in a %s, the error %j for another payload is judged as %s", (onceBy, more, level) => {
+  const sent = ["A", "A with another total"];
+  const responses = [
+    { member: "A", status: 201, reading: "success" },
+    { member: sent[1], status: 500, reading: "unknown", ...more },
+  ];
+  const route = group({ A201: [order()], "A201 A201": [order()] }, { ...KEYED, onceBy: { A: onceBy } });
+  expect(levelOf(route, played("", [order()], { kind: "variation", sent }, { responses, expects: [["A"]] }))).toBe(
+    level,
+  );
+});

@@ -245,6 +245,8 @@ export interface ReadResponse {
   readonly signal?: RefusalSignal;
   /** A hash of the body without its ids and numbers. */
   readonly wording?: string;
+  /** A 5xx that does not ask the client to come back later: it is no 503, and has no `Retry-After`. */
+  readonly isPlainError?: true;
   /** The response has no value in its body, and no `Location`. */
   readonly isEmpty?: true;
   /** The response has a success status, and shows an object that has failed, such as a declined payment. */

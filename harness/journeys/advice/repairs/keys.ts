@@ -47,8 +47,16 @@ export function partialKey({ violation: { kind }, trial, last }: Seen): Repair |
 }
 
 export function usedKey({ keyUse, violation, last }: Seen): Repair | undefined {
-  if (keyUse === undefined || violation.kind !== "not-refused") return undefined;
   const lookups = last.filter(({ step }) => step.hasKey);
+  if (violation.kind === "endless-errors")
+    return {
+      id: "compare-payloads",
+      about: lookups.at(-1)?.step,
+      title: "respond with 422 when the payload of a used key differs",
+      text: "Catch the error of the comparison, or of the unique index. A client retries a 5xx, and this one never ends.",
+      facts: ["With a new key, that payload succeeds. With a used key, it gets a server error."],
+    };
+  if (keyUse === undefined || violation.kind !== "not-refused") return undefined;
   if (keyUse.by === "payload")
     return {
       id: "compare-payloads",

@@ -30,3 +30,9 @@ test("a body with only a trace id is empty", () => {
     undefined,
   ]);
 });
+
+test("a 5xx is a plain error, unless it asks the client to come back", () => {
+  const later = { ...response(500, {}), headers: { "retry-after": "1" } };
+  const all = [read(500, {}), read(503, {}), signalsOf(later, response(201, {}), neutral, [])];
+  expect(all.map(({ isPlainError }) => isPlainError)).toEqual([true, undefined, undefined]);
+});

@@ -16,9 +16,12 @@ import { hashed } from "../../../model/target/personal-data.ts";
 import { namesTheKey, retrySignalOf, USUAL_CONFLICTS } from "../../../model/target/retry-signal.ts";
 import { ID_FIELD, valuesOf } from "./readings.ts";
 
-type Signals = Partial<Pick<ReadResponse, "reading" | "signal" | "wording" | "isEmpty" | "showsFailure">>;
+type Signals = Partial<
+  Pick<ReadResponse, "reading" | "signal" | "wording" | "isEmpty" | "showsFailure" | "isPlainError">
+>;
 
 const PAYMENT_REQUIRED = 402;
+const UNAVAILABLE = 503;
 
 /** `volatile` lists the fields that are no part of a result, such as trace ids. */
 export function signalsOf(
@@ -29,7 +32,9 @@ export function signalsOf(
 ): Signals {
   const { headers, body, learned } = response;
   const { status } = learned ?? response;
-  if (status >= 500) return {};
+  // An error inside a 200 may have a status that is only our guess.
+  const isPlainError = response.status >= 500 && status !== UNAVAILABLE && headers["retry-after"] === undefined;
+  if (status >= 500) return isPlainError ? { isPlainError } : {};
   const values = new Map([...valuesOf(response)].filter(([field]) => !isVolatileField(field, volatile)));
   const wording = hashed(
     [...values]
