@@ -33,6 +33,27 @@ test("an acknowledged operation without an effect is lost, shown by its first ac
   });
 });
 
+test.each<Attempt["payload"]>([
+  { kind: "invalid" },
+  { kind: "invalid", item: "last" },
+  { kind: "changed", field: "/note" },
+])("the success of %j proves no loss, because its row may lack the marker", (payload) => {
+  const sketch = (first: Attempt["payload"]) =>
+    new HistorySketch()
+      .attempt({ payload: first }, 0, 5, answer(201, { id: "unmarked" }))
+      .attempt({}, 10, 15, answer(201, { id: "marked" }))
+      .books([effect("op", { id: "marked" })]);
+  expect(check(sketch(payload)).result).toBe("pass");
+  expect(check(sketch({ kind: "original" })).result).toBe("fail");
+});
+
+test("an accepted invalid body proves no loss, and neither does its replay", () => {
+  const accepted = () => new HistorySketch().attempt({ payload: { kind: "invalid" } }, 0, 5).books([]);
+  expect(check(accepted()).result).toBe("skip");
+  expect(check(accepted().attempt({}, 10, 15).contract({ fingerprint: "none" })).result).toBe("skip");
+  expect(check(accepted().attempt({}, 10, 15)).result).toBe("fail");
+});
+
 test("an acknowledged operation that calls the processor has a charge there", () => {
   const sketch = (endpoint = "charge") => new HistorySketch().attempt({ endpoint }, 0, 5).books([effect("op")]);
   expect(check(sketch().account([{ result: "failed" }]))).toMatchObject({
@@ -158,9 +179,10 @@ test("agrees with a brute-force checker", () => {
   agreesWith(acknowledgedEffectExists, (history) => {
     const { effects, calls } = history;
     if (!effects.known && !effects.absent) return "inconclusive";
-    const firsts = history.operations.flatMap(({ attempts }) =>
-      attempts.filter((one) => succeeded(one) && one.attempt.payload.kind !== "changed").slice(0, 1),
-    );
+    const invalid = history.attempts.filter((one) => succeeded(one) && one.attempt.payload.kind === "invalid");
+    const firsts = history.operations
+      .flatMap(({ attempts }) => attempts.filter((one) => succeeded(one) && keepsMarker(one.attempt)).slice(0, 1))
+      .filter((x) => !invalid.some((y) => y.invokedAt <= x.completedAt && mayBeOne(history, x.attempt, y.attempt)));
     const parts: Attempt[][] = [];
     for (const { attempt } of firsts) {
       const same = parts.find((part) => part.some((other) => mayBeOne(history, attempt, other)));
@@ -184,10 +206,15 @@ test("agrees with a brute-force checker", () => {
   });
 });
 
+function keepsMarker({ payload }: Attempt): boolean {
+  return !["changed", "invalid"].includes(payload.kind);
+}
+
 /** One success of the operation has the id of its effect, and another has an id that no effect has. */
 function namesMissingRow({ effects, operations }: History, marker: string | undefined): boolean {
   const [operation, ...others] = operations.filter(({ reference }) => reference === marker);
   if (!effects.known || operation === undefined || others.length > 0) return false;
+  if (operation.attempts.some((one) => succeeded(one) && !keepsMarker(one.attempt))) return false;
   const ids = operation.attempts.flatMap((one) =>
     succeeded(one) && one.outcome.kind === "responded" ? String(JSON.parse(one.outcome.body.text).id) : [],
   );

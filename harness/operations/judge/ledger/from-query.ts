@@ -4,6 +4,7 @@ import type { Effect } from "../../../model/run/event.ts";
 import type { History } from "../../../model/run/history.ts";
 import { endpointOf, isSuccess } from "../../../model/run/responses.ts";
 import type { Tally } from "../../../model/run/tally.ts";
+import { mayLackMarker } from "../evidence/effects/acknowledgement.ts";
 import type { ReferenceUse } from "../evidence/effects/reference-use.ts";
 import { oncePerHistory } from "../evidence/once.ts";
 
@@ -39,7 +40,7 @@ function unstoredOf(history: History, { attempts, operations }: ReferenceUse, ef
   if (attempts.length < 2 || operations.length > 1 || effects[0]?.columns["id"] === undefined) return [];
   const successes = attempts.filter((one) => isSuccess(history, one));
   const byBody = new Map(successes.toReversed().map((one) => [one.outcome.body.text, one]));
-  if (byBody.size < 2) return [];
+  if (byBody.size < 2 || successes.some(({ attempt }) => mayLackMarker(attempt))) return [];
   const ids = [...byBody].flatMap(([text, one]) => {
     const id = valueAt(parseJson(text), endpointOf(history, one).answer?.["id"] ?? "/id");
     return typeof id === "string" || Number.isSafeInteger(id) ? { id: String(id), attempt: one.attempt.id } : [];

@@ -1,11 +1,12 @@
 /** Finds acknowledged operations, and how many effects they must have. */
 
+import { grouped } from "../../../../core/grouped.ts";
 import type { Recorded } from "../../../../model/run/history.ts";
 import { isAlwaysNewAgain, isSuccess } from "../../../../model/run/responses.ts";
 import { AFTER_RETENTION_MS } from "../../../../model/run/tolerances.ts";
 import type { Contract } from "../../../../model/target/contract.ts";
-import { hasSpoiledItem } from "../../../../model/target/invalid-item.ts";
 import type { Attempt, Micros } from "../../../../model/target/operation.ts";
+import { isAfter } from "../keys/key-group.ts";
 import { operationIdentity } from "../keys/key-scope.ts";
 import { oncePerHistory } from "../once.ts";
 import { promisesEffect } from "./jobs.ts";
@@ -36,18 +37,22 @@ export const acknowledgementsByReference = oncePerHistory((history): ReadonlyMap
   const { contract } = history;
   const byReference = new Map<string, Acknowledged>();
   const uses = new Map<string, Use>();
+  const acceptedInvalid = grouped(
+    history.attempts.filter((one) => one.attempt.payload.kind === "invalid" && isSuccess(history, one)),
+    ({ attempt }) => askedBy(contract, attempt),
+  );
   for (const { reference, attempts, lastAt } of history.operations) {
-    // Skips changed payloads, because the changed field may be the marker that identifies the effect.
     const first = attempts.find(
       (one) =>
-        one.attempt.payload.kind !== "changed" &&
+        !mayLackMarker(one.attempt) &&
         one.attempt.payload.kind !== "compensated" &&
-        !hasSpoiledItem(one.attempt) &&
         isSuccess(history, one) &&
         promisesEffect(history, one),
     );
     if (first === undefined) continue;
     const asked = askedBy(contract, first.attempt);
+    // The success may be the replay of an invalid body that the service accepted.
+    if (first.attempt.key !== null && acceptedInvalid.get(asked)?.some((one) => !isAfter(one, first))) continue;
     const before = uses.get(asked);
     if (before !== undefined && !isNewAgain(contract, before.usedUntil, first)) {
       before.acknowledged.references.add(reference);
@@ -61,6 +66,11 @@ export const acknowledgementsByReference = oncePerHistory((history): ReadonlyMap
   }
   return byReference;
 });
+
+/** A changed or invalid body may have lost the marker that identifies its effect, so its success proves no loss. */
+export function mayLackMarker({ payload }: Attempt): boolean {
+  return payload.kind === "changed" || payload.kind === "invalid";
+}
 
 /** Returns an id that is equal for attempts which the service may treat as duplicates of each other. */
 function askedBy(contract: Contract, attempt: Attempt): string {
