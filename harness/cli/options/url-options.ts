@@ -25,7 +25,7 @@ export function addUrlOptions(command: Command): Command {
     .option("--invalid <text>", "JSON fields that make the service refuse the body (default: a zero, or an empty text)")
     .option(
       "--other-query <text>",
-      "also send a used key with this query string, such as channel=phone, to test that it gets no replay",
+      "also send a used key with this query string, such as channel=phone, to test that it gets no replay (default: found by experiment)",
     )
     .option(
       "--success <status>",

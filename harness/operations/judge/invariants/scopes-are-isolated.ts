@@ -118,8 +118,8 @@ function pairsOf(history: History, uses: readonly (readonly KeyGroup[])[]): read
       }
       const promised = history.contract.scope[dimension];
       const isSilent = promised === "undocumented";
-      // Skips an undocumented query scope, because many services ignore unknown query parameters. But a user who
-      // gives `--other-query` asks for this check.
+      // Skips an undocumented query scope, because many services ignore unknown query parameters. But at a URL,
+      // `--other-query` or an experiment says that this one matters.
       if (isSilent && dimension === "query" && history.run.recipe?.source.kind !== "direct") return [];
       // Skips an undocumented endpoint scope for messages. A sender reads only the status, and never gives two events
       // the same id.
@@ -189,7 +189,7 @@ function judged(
   for (const recorded of attempts) {
     if (!hasResponse(recorded) || saysNothing(recorded)) continue;
     if (pair.isSilent && !isAccepted(history, recorded)) {
-      if (isOnTwoResources(pair)) checked += 1;
+      if (isOnTwoResources(pair) || pair.dimension === "query") checked += 1;
       continue;
     }
     if (!isAfter(recorded, owner) && !hasMetOtherScope(history, pair, recorded)) continue;

@@ -2,13 +2,8 @@
 
 import { setTimeout as sleep } from "node:timers/promises";
 import { Failure } from "../../../core/fail.ts";
-import { parseJson } from "../../../core/json.ts";
-import { leavesOf } from "../../../core/leaves.ts";
 import type { Headers } from "../../../model/target/operation.ts";
 import { saysInProgress } from "../../../model/target/retry-signal.ts";
-import type { Target } from "../../../model/target/target.ts";
-import { DECISIVE } from "../../../model/text/amounts.ts";
-import { mayNameId } from "../../../model/text/ids.ts";
 import type { PagedList } from "../../probes/list/paged-list.ts";
 import { learnRefusals } from "../calibration/learn-refusals.ts";
 import { firstCallerOf, isSuccess, type Sent, sendPatiently } from "../calibration/plain-request.ts";
@@ -20,18 +15,18 @@ import { isReplayEqual, replayNotes, STORED_WITHIN_MS, withAlreadyDone, withTrac
 import { checkKeyPlace } from "./key-place-check.ts";
 import { withInvalid } from "./learn-invalid.ts";
 import { learnList } from "./learn-list.ts";
+import { withOtherQuery, withOutcome } from "./learn-outcome.ts";
 import { redirectedTarget } from "./redirect.ts";
-import { ENDPOINT, emptied, outcomeCandidates, withField, withOperation } from "./request-fields.ts";
+import { ENDPOINT, emptied, outcomeCandidates, withField } from "./request-fields.ts";
 
 /** With the name by which it can be sent again. */
 type Named = Sent & { readonly name: string };
-type Scalar = string | number | boolean;
 
 /** A smaller cap needs all its requests for the race. */
 const REPEATS_FROM_OBJECTS = 20;
 const REDIRECTS_MAX = 3;
 
-/** Only scenarios send an invalid body, so a load test does not look for one. */
+/** Only scenarios send an invalid body or another query, so a load test looks for neither. */
 export async function learnRequest(given: Stage, list: PagedList | undefined, hasScenarios: boolean): Promise<Lesson> {
   const { remote } = given.target;
   if (!remote?.isDirect) return { target: given.target, notes: [] };
@@ -58,9 +53,11 @@ export async function learnRequest(given: Stage, list: PagedList | undefined, ha
       })
     : { target: found, notes: [] };
   const fields = findsOutcome ? Object.keys(listed.target.file.operations[ENDPOINT]?.outcome ?? {}) : [];
-  const notes = [...listed.notes, ...(fields.length > 0 ? [`found --outcome ${fields.join(",")} by experiment`] : [])];
+  const queried = hasScenarios ? await withOtherQuery(stage, listed.target, send, plain) : { ...listed, notes: [] };
+  const ofFields = fields.length > 0 ? [`found --outcome ${fields.join(",")} by experiment`] : [];
+  const notes = [...listed.notes, ...ofFields, ...queried.notes];
   const requestMs = Math.ceil(Math.min(plain.tookMs, other.tookMs));
-  const tested = hasScenarios ? await withInvalid(stage, listed.target, senderOf(stage, true)) : listed.target;
+  const tested = hasScenarios ? await withInvalid(stage, queried.target, senderOf(stage, true)) : queried.target;
   if (first === undefined) return { target: { ...tested, requestMs }, notes };
   const done = await withAlreadyDone(tested, first, async () => {
     await sleep(STORED_WITHIN_MS, undefined, { signal: stage.signal });
@@ -119,31 +116,4 @@ async function checked(stage: Stage, send: Send, name: string, first: Sent): Pro
   const sent = await send(stage.target, `${name}-again`);
   await checkResponse(stage, "a plain request", sent, ENDPOINT);
   return { ...sent, name: `${name}-again` };
-}
-
-/**
- * Keeps only the fields that matter to the service. It need not fingerprint a field that it ignores, so testing one
- * would raise a false alarm.
- */
-async function withOutcome(stage: Stage, send: Send, plain: Sent): Promise<Target> {
-  const outcome: Record<string, Scalar> = {};
-  let accepted = stage.target;
-  for (const field of outcomeCandidates(stage.target)) {
-    const { pointer, value } = field;
-    // Change this field together with the fields accepted so far, because a scenario later changes them all at once.
-    const changed = withField(accepted, field);
-    const sent = await send(changed, pointer);
-    if (!isSuccess(stage, sent)) continue;
-    const isShown = timesIn(sent, value) > timesIn(plain, value);
-    if (!isShown && !DECISIVE.test(pointer) && isSuccess(stage, await send(accepted, pointer))) continue;
-    outcome[pointer] = value as Scalar;
-    accepted = changed;
-  }
-  return withOperation(stage.target, { outcome });
-}
-
-/** Counts a value in the response. Skips ids, because a sequential id could equal a small number by chance. */
-function timesIn({ outcome }: Sent, wanted: unknown): number {
-  const leaves = outcome.kind === "responded" ? leavesOf(parseJson(outcome.body.outline ?? outcome.body.text)) : [];
-  return leaves.filter(({ pointer, value }) => !mayNameId(pointer) && String(value) === String(wanted)).length;
 }

@@ -20,6 +20,7 @@ export const MARKER = "${operation}";
 /** Changing a field with such a name could affect another person or account. */
 const RECIPIENT = /account|customer|user|recipient|destination|phone|mail|iban|card|\/(to|from)$/i;
 const FREE_TEXT = /description|reference|memo|note|comment|label|title|subject|message|remark|external/i;
+const SWITCH = /^(true|false|yes|no|on|off|)$/i;
 const USUAL_TEXTS = ["/description", "/reference"];
 
 export function operationOf({ file }: Target): TargetOperation {
@@ -49,10 +50,13 @@ export function withBodyText(target: Target, body: string): Target {
 
 /** The fields that an experiment may change. */
 export function freeFields(target: Target): readonly Leaf[] {
-  const body = bodyOf(target);
+  return freeIn(bodyOf(target));
+}
+
+function freeIn(fields: unknown): readonly Leaf[] {
   const namesSomething = (pointer: string): boolean =>
     ID_NAME.test(pointer) || RECIPIENT.test(pointer) || isSecretName(pointer, false);
-  return (isMap(body) ? leavesOf(body) : []).filter(
+  return (isMap(fields) ? leavesOf(fields) : []).filter(
     ({ pointer, value }) =>
       (FREE_TEXT.test(pointer) || !namesSomething(pointer)) && !/\$\{|@|:\/\//.test(String(value)),
   );
@@ -62,14 +66,31 @@ export function freeFields(target: Target): readonly Leaf[] {
  * Possible outcome fields, each with a changed value. Amounts and numbers come first. A low `--max-objects` allows
  * fewer.
  */
-export function outcomeCandidates(target: Target): readonly Leaf[] {
+export function outcomeCandidates(target: Target, fields = freeFields(target)): readonly Leaf[] {
   const cap = target.remote?.objectsMax ?? Infinity;
   const rankOf = ({ pointer, value }: Leaf): number => 2 * Number(DECISIVE.test(pointer)) + Number(Number(value) > 0);
-  return freeFields(target)
+  return fields
     .toSorted((one, other) => rankOf(other) - rankOf(one))
     .map(({ pointer, value }) => ({ pointer, value: otherValueOf(pointer, value) }))
     .filter(({ value }) => value !== undefined)
     .slice(0, cap < 40 ? 1 : cap < 200 ? 2 : 4);
+}
+
+/**
+ * Parameters of the query that may decide the outcome, each with a changed value. There is none with `--other-query` or
+ * `--outcome none`, or if by the contract only the key counts. A switch such as `dry_run=true` stays, because any other
+ * text may turn it off.
+ */
+export function queryCandidates(target: Target): readonly (Leaf & { readonly query: string })[] {
+  const { request, query, outcome } = operationOf(target);
+  const mayChange = target.remote?.findsOutcome || Object.keys(outcome).length > 0;
+  if (query !== undefined || !mayChange || target.contract.fingerprint === "none") return [];
+  const given = [...new URLSearchParams(/\?(.*)/s.exec(request.path)?.[1])];
+  const free = freeIn(Object.fromEntries(given.filter(([, value]) => !SWITCH.test(value))));
+  return outcomeCandidates(target, free).map((field) => {
+    const [name = ""] = given.find(([one]) => pointerTo(one) === field.pointer) ?? [];
+    return { ...field, query: String(new URLSearchParams({ [name]: String(field.value) })) };
+  });
 }
 
 /** A smaller `--max-objects` has no room for the scenarios with an invalid body. */
@@ -102,7 +123,8 @@ export function invalidCandidates(target: Target): readonly Variation[] {
 export function asIfLearned(target: Target): Target {
   const [invalid] = invalidCandidates(target);
   const outcome = target.remote?.findsOutcome && outcomeCandidates(target).map(({ pointer }) => pointer);
-  return withOperation(target, { ...(outcome && { outcome }), ...(invalid && { invalid }) });
+  const query = queryCandidates(target)[0]?.query;
+  return withOperation(target, { ...(outcome && { outcome }), ...(invalid && { invalid }), ...(query && { query }) });
 }
 
 /**

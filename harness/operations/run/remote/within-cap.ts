@@ -27,6 +27,7 @@ const FIRST = [
   "same-key-other-resource",
   "other-credential",
   "each-field-changed",
+  "same-key-other-query",
   "missing-key",
   "look-alike-keys",
   "equal-spellings",

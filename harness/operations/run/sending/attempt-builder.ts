@@ -4,6 +4,7 @@ import type { AttemptPlan } from "../../../model/run/scenario.ts";
 import { type Contract, fittedKey } from "../../../model/target/contract.ts";
 import type { Attempt, HttpRequest } from "../../../model/target/operation.ts";
 import { fingerprintOf, hasSharedText, OTHER_RESOURCE } from "../../../model/target/operation.ts";
+import { withQuery } from "../../../model/target/other-query.ts";
 import { renderBody, withKeyInBody } from "../../../model/target/payload.ts";
 import { formText } from "../../../model/target/payload-form.ts";
 import { filledPath, type Values } from "../../../model/target/payload-format.ts";
@@ -134,7 +135,7 @@ export class AttemptBuilder {
     const line = (plan.onOtherResource && remote?.otherRequest) || operation.request;
     const request: HttpRequest = {
       method: isMessage ? "PUBLISH" : line.method,
-      path: pathOf(
+      path: withQuery(
         filledPath(line.path, {
           ...values,
           operation: reference,
@@ -276,9 +277,4 @@ export class AttemptBuilder {
  */
 function recordedKey(key: string | null, placement: Contract["key"]["placement"]): string | null {
   return key !== null && "header" in placement ? key.trim() : key;
-}
-
-function pathOf(path: string, query: string): string {
-  if (query === "") return path;
-  return `${path}${path.includes("?") ? "&" : "?"}${query}`;
 }
