@@ -49,6 +49,10 @@ test("the command that repeats a run has the options of its connection", async (
   });
 });
 
+test("204 is a success, as in a target file", async () => {
+  expect((await chosenTarget(undefined, given)).file.operations["request"]?.success).toEqual([200, 201, 202, 204]);
+});
+
 const USERS = {
   header: ["Authorization: Bearer of-alice", "x-tenant: north"],
   otherUser: ["authorization: Bearer of-bob"],

@@ -57,7 +57,7 @@ export async function directTarget(options: DirectOptions): Promise<DescribedTar
         request,
         ...(options.otherQuery !== undefined && { query: options.otherQuery.replace(/^\?/, "") }),
         ...(options.invalid !== undefined && { invalid: invalidFieldsIn(options.invalid) }),
-        success: (statuses.length > 0 ? statuses : ["200", "201", "202"]).map(Number),
+        ...(statuses.length > 0 && { success: statuses.map(Number) }),
         outcome: options.outcome?.filter((field) => field !== "none") ?? [],
       },
     },

@@ -29,7 +29,7 @@ export function addUrlOptions(command: Command): Command {
     )
     .option(
       "--success <status>",
-      "what marks a success: a list of statuses, or a body field and its value, such as /code=0 (default: 200,201,202)",
+      "what marks a success: a list of statuses, or a body field and its value, such as /code=0 (default: 200,201,202,204)",
       several,
     )
     .option(
