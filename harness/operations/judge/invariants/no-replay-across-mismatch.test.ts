@@ -20,6 +20,8 @@ import type { History } from "../../../model/run/history.ts";
 import type { Outcome } from "../../../model/target/operation.ts";
 import { noReplayAcrossMismatch } from "./no-replay-across-mismatch.ts";
 
+type Tries = Partial<Record<"error" | "again" | "retry" | "alone", Outcome>>;
+
 const check = (sketch: HistorySketch) => noReplayAcrossMismatch.check(sketch.build());
 const other: AttemptSketch = { payload: { kind: "other" } };
 /** The first request runs from 10 to 20 ms. Another payload arrives after it, or during it. */
@@ -164,6 +166,27 @@ test.each([
     .attempt({}, 10, 20, answer(201, { id: 1, amount: 5, accountId: 7 }))
     .attempt(other, 30, 40, answer(201, body));
   expect(check(sketch).result).toBe(result);
+});
+
+test("without a contract, a lasting server error for another payload fails for good, but only with its controls", () => {
+  const sketch = ({ error = answer(500), again = error, retry = answer(201), alone = answer(201) } = {} as Tries) =>
+    new HistorySketch()
+      .contract({ id: "neutral", mismatch: "undocumented" })
+      .attempt({}, 10, 20)
+      .attempt(other, 30, 40, error)
+      .attempt(other, 50, 60, again)
+      .attempt({}, 70, 80, retry)
+      .attempt({ ...other, operation: "alone", key: "new" }, 90, 100, alone);
+  expect(check(sketch())).toMatchObject({ result: "fail", violations: [{ harm: "fails-for-good" }] });
+  expect(check(sketch({ again: answer(422) })).result).toBe("pass");
+  const unproved: Tries[] = [
+    { again: lost },
+    { retry: answer(500) },
+    { alone: answer(500) },
+    { error: answer(503) },
+    { error: answer(500, {}, { "retry-after": "1" }) },
+  ];
+  for (const tries of unproved) expect(check(sketch(tries)).result).toBe("skip");
 });
 
 test("agrees with a brute-force checker", () => {

@@ -32,6 +32,7 @@ import {
 import { type Contract, matchesAny, patternsText } from "../../../model/target/contract.ts";
 import { isNeutral } from "../../../model/target/harm-only.ts";
 import { excerpt, excerptAround } from "../../../model/target/operation.ts";
+import { alwaysFails } from "../evidence/keys/failing-mismatch.ts";
 import { carries, hasOrdinaryKey, isAfter, ownerOf } from "../evidence/keys/key-group.ts";
 import { contractFlagFor } from "../evidence/keys/mismatch-advice.ts";
 import { isClearChange, isToldApart } from "../evidence/keys/told-apart.ts";
@@ -90,7 +91,7 @@ function judged(
   let unjudged: Recorded | undefined;
   for (const other of withinRetention(history.contract, group)) {
     if (other.attempt.fingerprint === owner.attempt.fingerprint || !hasResponse(other)) continue;
-    const found = leak(history, owner, other) ?? treatment(history, owner, other, bodies);
+    const found = leak(history, owner, other) ?? treatment(history, group, owner, other, bodies);
     if (found === "unjudged") {
       if (other.attempt.payload.kind !== "invalid") unjudged ??= other;
       continue;
@@ -121,6 +122,7 @@ function leak(history: History, owner: RecordedResponse, other: RecordedResponse
 
 function treatment(
   history: History,
+  group: KeyGroup,
   owner: RecordedResponse,
   other: RecordedResponse,
   bodies: DistinguishableBodies,
@@ -132,7 +134,11 @@ function treatment(
     if (contract.mismatch !== "undocumented") return notRefused(history, owner, other, "succeeded");
     return isHarmless(history, owner, other) && bodies.tellsExecutionsApart(owner) ? "right" : "unjudged";
   }
-  if (contract.mismatch === "undocumented") return isHarmless(history, owner, other) ? "right" : "unjudged";
+  if (contract.mismatch === "undocumented") {
+    if (!isHarmless(history, owner, other)) return "unjudged";
+    if (!isServerError(other)) return "right";
+    return alwaysFails(history, group, owner, other) ? endlessError(owner, other) : "unjudged";
+  }
   // Skips an attempt that ended before the successful request was sent, because the key was not yet bound to that
   // payload.
   if (other.completedAt <= owner.invokedAt) return "unjudged";
@@ -140,7 +146,7 @@ function treatment(
   return isAfter(other, owner) ? treatmentAfter(history, owner, other) : treatmentInFlight(history, owner, other);
 }
 
-/** Without a promise, any response is right that is no replay. Only a request after the first could get a replay. */
+/** Without a promise, a response that is no replay may be right. Only a request after the first could get a replay. */
 function isHarmless({ contract }: History, owner: RecordedResponse, other: RecordedResponse): boolean {
   return isNeutral(contract) && isAfter(other, owner) && !isTurnedAway(other);
 }
@@ -167,6 +173,17 @@ function wrongResponse(owner: RecordedResponse, other: RecordedResponse): Proof 
       `${name(other)} reused the key of ${name(owner)} with a different payload ` +
       "and got the response of that request",
     expected: "its own response, or a refusal",
+    actual: `${other.outcome.status} ${excerpt(other.outcome.body.text)}`,
+  };
+}
+
+function endlessError(owner: RecordedResponse, other: RecordedResponse): Proof {
+  return {
+    ...weighed("not-refused", { retriesFail: true }),
+    message:
+      `${name(other)} reused the key of ${name(owner)} with a different payload and got a server error at each try, ` +
+      "although that payload succeeds with a new key",
+    expected: "a refusal such as 422, because a client retries a server error",
     actual: `${other.outcome.status} ${excerpt(other.outcome.body.text)}`,
   };
 }
