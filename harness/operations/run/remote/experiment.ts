@@ -14,9 +14,10 @@ export interface Lesson {
 /** Sends the request that `target` describes. `operation` names the operation, and so determines its key. */
 export type Send = (target: Target, operation: string, sender?: Sender) => Promise<Sent>;
 
-/** Who sends a request, if that is not the first user with the usual headers. */
+/** Who sends a request, if that is not the first user with the usual headers and a key. */
 interface Sender {
   readonly caller?: string;
+  readonly key?: null;
   readonly headers?: Headers | undefined;
 }
 

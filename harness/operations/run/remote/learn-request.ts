@@ -13,6 +13,7 @@ import type { Stage } from "../stage.ts";
 import type { Lesson, Send } from "./experiment.ts";
 import { isReplayEqual, replayNotes, STORED_WITHIN_MS, withAlreadyDone, withTraceIds } from "./first-repeat.ts";
 import { checkKeyPlace } from "./key-place-check.ts";
+import { checkWithoutKey } from "./keyless-check.ts";
 import { withInvalid } from "./learn-invalid.ts";
 import { learnList } from "./learn-list.ts";
 import { withOtherQuery, withOutcome } from "./learn-outcome.ts";
@@ -82,11 +83,11 @@ function idleSenders(stage: Stage, done: Named, repeat: Sent) {
 
 /** `isOnce`: it does not send the request again after a conflict. Each try costs a part of the cap. */
 function senderOf(stage: Stage, isOnce = false): Send {
-  return (target, operation, { headers, caller = firstCallerOf(stage) } = {}) => {
+  return (target, operation, { headers, caller = firstCallerOf(stage), ...keyless } = {}) => {
     const sessions = headers ? withHeaders(stage.sessions, headers) : stage.sessions;
     const builder = new AttemptBuilder({ ...stage, target, sessions }, "experiment");
     const isFinal = ({ outcome }: Sent) => isOnce || outcome.kind !== "responded" || !saysInProgress(outcome);
-    return sendPatiently(stage, builder, { operation, endpoint: ENDPOINT, caller }, isFinal);
+    return sendPatiently(stage, builder, { operation, endpoint: ENDPOINT, caller, ...keyless }, isFinal);
   };
 }
 
@@ -114,6 +115,7 @@ async function firstSuccess(stage: Stage, send: Send, redirects = 0): Promise<{ 
 async function checked(stage: Stage, send: Send, name: string, first: Sent): Promise<Named> {
   if (isSuccess(stage, first)) return { ...first, name };
   const sent = await send(stage.target, `${name}-again`);
+  if (name !== "second") await checkWithoutKey(stage, senderOf(stage, true), sent);
   await checkResponse(stage, "a plain request", sent, ENDPOINT);
   return { ...sent, name: `${name}-again` };
 }
