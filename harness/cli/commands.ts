@@ -63,7 +63,7 @@ export const COMMANDS: readonly ListedCommand[] = [
   {
     name: "load",
     group: "Measure",
-    usage: "[options] [target]",
+    usage: "[options] [targets...]",
     description: "find the rate at which an API breaks, and check for duplicates above that rate",
     load: async () => withVerbose((await import("./load/load.ts")).loadCommand()),
   },

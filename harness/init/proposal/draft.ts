@@ -15,7 +15,7 @@ export function bareTarget(given: Given): DescribedTarget {
 }
 
 export function journeyTarget(given: Given): DescribedTarget {
-  return targetOf(given, { journeys: given.journeys });
+  return targetOf(given, { journeys: given.journeys }, "journeys");
 }
 
 /** Throws a `usage` failure if the result is not a valid target file. */
@@ -38,5 +38,10 @@ export function targetOf(given: Given, requests: Written, section?: string): Des
     const lines = mistakes.map(({ message }) => `  ${message}`);
     return new Failure("usage", `this does not describe a target:\n${lines.join("\n")}`);
   };
-  return parseTarget(written, directory, failureOf, section === "deliveries" ? section : undefined);
+  return parseTarget(
+    written,
+    directory,
+    failureOf,
+    section === "deliveries" || section === "journeys" ? section : undefined,
+  );
 }

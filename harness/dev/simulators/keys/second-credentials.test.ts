@@ -67,14 +67,15 @@ test.for<Case>([
     granted(AGENT, { grant: (call, insert) => (call.has("sessions") ? 409 : forAgent(call, insert)) }),
     [noRetry("cannot be repeated")],
   ],
-  [
-    "one-credential: an issuer that returns the same credential needs no trial",
-    granted(AGENT, { grant: (call, insert) => (call.has("sessions") ? first : forAgent(call, insert)) }),
-    ["retry one-credential"],
-  ],
 ])("%s", async ([, setting, lines]) => {
   const all = await candidatesOf(tryOtherUsers, setting);
   expect(all.filter((line) => /^(repeat|retry)/.test(line))).toEqual(lines);
+});
+
+test("one-credential: an issuer that returns the same credential needs no trial", async () => {
+  const setting = granted(AGENT, { grant: (call, insert) => (call.has("sessions") ? first : forAgent(call, insert)) });
+  const all = await candidatesOf(tryOtherUsers, setting);
+  expect(all.filter((line) => /^(repeat|retry)/.test(line))).toEqual(["retry one-credential"]);
 });
 
 test("a second recorded credential of one owner is not tried as another user", async () => {
