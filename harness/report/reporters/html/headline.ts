@@ -55,7 +55,9 @@ const HEADLINES: Readonly<Record<InvariantId, Headline>> = {
   "no-replay-across-mismatch": ({ harm }, excerpt) =>
     harm === undefined
       ? "A used key with another payload was not refused as promised"
-      : `${changeOf(excerpt)} was treated as a retry`,
+      : harm === "fails-for-good"
+        ? "A used key with another payload always gets a server error"
+        : `${changeOf(excerpt)} was treated as a retry`,
   "equal-requests-replay": "A retry that is serialized differently did not get the first response",
   "every-outcome-field-is-fingerprinted": (_, { thing }) => `A changed ${thing} with a used key was not refused`,
   "scopes-are-isolated": otherScope,

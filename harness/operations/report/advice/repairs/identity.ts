@@ -82,7 +82,7 @@ export const scopeByEndpoint: Repair = {
   id: "scope-by-endpoint",
   title: "keep the keys of each endpoint apart",
   code: "find the record by (endpoint, key)",
-  text: "One key or event id can reach several endpoints. Each endpoint must process it, even if another one has already seen it.",
+  text: "One key or event id can reach several endpoints. Each endpoint must process it, even if another one has already seen it. If only the query differs, put it into the fingerprint.",
   statement: "first-use",
   recipe: { with: ["other-request"], without: ["fault"] },
   evidence: (incident) =>
