@@ -1,4 +1,5 @@
 /** The groups and examples in the `--help` of each command with many options. */
+import { RUN_ONLY_FLAGS } from "../options/run-only-flags.ts";
 
 export interface HelpLayout {
   /** The flags under each heading, in their order. The remaining options come last. */
@@ -8,23 +9,9 @@ export interface HelpLayout {
 
 const EVERYDAY = "Everyday options";
 const AT_URL = "A running service, without a target file";
-const URL_FLAGS = [
-  "--url",
-  "--request",
-  "--body",
-  "--header",
-  "--other-user",
-  "--other-credential",
-  "--other-request",
-  "--invalid",
-  "--other-query",
-  "--curl",
-  "--effects",
-  "--success",
-  "--outcome",
-  "--volatile",
-  "--contract",
-];
+const REQUEST_FLAGS = ["--url", "--request", "--body", "--header", "--curl"];
+const JUDGING_FLAGS = ["--effects", "--success", "--outcome", "--volatile", "--contract"];
+const TRAFFIC_FLAGS = [...REQUEST_FLAGS, ...JUDGING_FLAGS, "--dry-run"];
 const LIMITS = "Limits for a running service";
 const LIMIT_FLAGS = ["--allow-host", "--rate-limit", "--max-objects"];
 const ORDER = "--url http://127.0.0.1:3000 --request 'POST /orders' --body @order.json";
@@ -92,7 +79,7 @@ export const HELP_LAYOUTS: Readonly<Record<string, HelpLayout>> = {
         "--shard",
         "--run-name",
       ],
-      [AT_URL]: URL_FLAGS,
+      [AT_URL]: [...REQUEST_FLAGS, ...RUN_ONLY_FLAGS, ...JUDGING_FLAGS],
       [LIMITS]: LIMIT_FLAGS,
       "Size of the run": ["--only", "--except", "--rounds", "--concurrency", "--timeout", "--no-minimise", "--dry-run"],
     },
@@ -107,7 +94,7 @@ export const HELP_LAYOUTS: Readonly<Record<string, HelpLayout>> = {
       [EVERYDAY]: ["--rate", "--duration", "--threshold", "--faults", "--operation", "--verbose"],
       Traffic: ["--stages", "--connections", "--mix", "--pace", "--fault", "--timeout", "--lateness", "--seed"],
       Results: ["--baseline", "--report-dir", "--json", "--metrics-port", "--keep-history", "--no-watch"],
-      [AT_URL]: [...URL_FLAGS, "--dry-run"],
+      [AT_URL]: TRAFFIC_FLAGS,
       [LIMITS]: LIMIT_FLAGS,
       "Several machines": ["--shard", "--run-name", "--start-at"],
     },
@@ -134,7 +121,7 @@ export const HELP_LAYOUTS: Readonly<Record<string, HelpLayout>> = {
       ],
       Traffic: ["--rate", "--pace", "--timeout", "--lateness", "--seed", "--aa"],
       Storage: ["--volume", "--retention", "--expired"],
-      [AT_URL]: [...URL_FLAGS, "--dry-run"],
+      [AT_URL]: TRAFFIC_FLAGS,
       [LIMITS]: LIMIT_FLAGS,
     },
     examples: [

@@ -1,6 +1,7 @@
 /** The options with which `load` and `bench` test a running service: `--url` and its related flags. */
 import type { Command } from "commander";
 import type { DirectOptions } from "../../api/target/direct-options.ts";
+import { withRunOnlyFlagsHidden } from "./run-only-flags.ts";
 import { addUrlOptions } from "./url-options.ts";
 
 export interface TrafficOptions extends DirectOptions {
@@ -8,7 +9,7 @@ export interface TrafficOptions extends DirectOptions {
 }
 
 export function addTrafficOptions(command: Command): Command {
-  return addUrlOptions(command).option(
+  return withRunOnlyFlagsHidden(addUrlOptions(command)).option(
     "--dry-run",
     "with --url: count the planned requests and objects, and send nothing",
   );
