@@ -62,11 +62,11 @@ export function againCommand(): Command {
     .option("--report-dir <path>", `the report folder (default: ${REPORT_DIR})`, folderPath)
     .addOption(new Option("--json", "print the result as JSON").conflicts("keep"))
     .option("--allow-host <host>", "allow requests to this remote host (repeatable)", several)
-    .option("--header <line>", "if the original run used --url: pass its --header again (repeatable)", collect)
-    .option("--other-user <line>", "if the original run used --url: pass its --other-user again (repeatable)", collect)
-    .option("--other-credential <line>", "if the original run used --url: pass this flag again (repeatable)", collect)
-    .option("--url <url>", "if the original run used --url: the service's current URL (repeatable)", several)
-    .option("--body <text>", "if the original run used --url and its --body had a secret: pass that body again")
+    .option("--header <line>", "after a run with --url: pass its --header again (repeatable)", collect)
+    .option("--other-user <line>", "after a run with --url: pass its --other-user again (repeatable)", collect)
+    .option("--other-credential <line>", "after a run with --url: pass this flag again (repeatable)", collect)
+    .option("--url <url>", "after a run with --url: the service's current URL (repeatable)", several)
+    .option("--body <text>", "after a run with --url: pass its --body again, if it had a secret")
     .action(async (first: string | undefined, failure: string | undefined, options: Options) => {
       const isReport = first !== undefined && (failure !== undefined || first.endsWith(".json"));
       const wanted = isReport ? { report: reportAt(first), failure } : { target: first };

@@ -44,7 +44,7 @@ export function addProgramOptions(command: Command): Command {
     )
     .option(
       "--url-variable <name>",
-      "the environment variable that tells the tested program which URL to call",
+      "the environment variable that gives the tested program its URL",
       variableName,
       URL_VARIABLE,
     )

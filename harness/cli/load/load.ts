@@ -50,13 +50,13 @@ export function loadCommand(): Command {
     .argument("[targets...]", "the target file, or several to compare (default: ./target.yaml)")
     .option(
       "--rate <number>",
-      "operations or journeys per second (default: search for the highest rate, unless --rate-limit or --max-objects is set)",
+      "operations or journeys per second (default: search for the highest, unless --rate-limit or --max-objects is set)",
       rateOf,
     )
     .option("--stages <list>", "change the rate over time, as duration:rate pairs such as 30s:100,2m:1000", stagesOf)
     .option(
       "--connections <number>",
-      "instead of a rate: how many requests run at once, or how many users run a journey at once",
+      "instead of a rate: how many requests, or users of a journey, run at once",
       upTo(CONNECTIONS_MAX),
     )
     .option(

@@ -5,11 +5,7 @@ import { EXPECTED_SHARD, type Shard, shardIn } from "../../model/run/shard.ts";
 export function addShardOptions(command: Command): Command {
   return command
     .option("--shard <i/n>", "split the run into n parts, and run part i; `idemproof merge` joins the reports", shardOf)
-    .option(
-      "--run-name <text>",
-      "a name that all shards of the run share; the default seed is derived from this name",
-      runNameOf,
-    );
+    .option("--run-name <text>", "a name that all shards share, which decides the default seed", runNameOf);
 }
 
 function shardOf(text: string): Shard {

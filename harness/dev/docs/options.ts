@@ -5,8 +5,7 @@ import { withGroupedHelp } from "../../cli/help/grouped-help.ts";
 import { grouped } from "../../core/grouped.ts";
 import { code, example, sentence, table, text } from "./markdown.ts";
 
-const INTRODUCTION =
-  "This page has the help of every command. [Commands](commands.md) explains how to write times and routes.";
+const INTRODUCTION = "[Commands](commands.md) explains how to write times and routes.";
 
 interface Entry {
   /** The name of an option, such as `--seed`, or of an argument. */

@@ -36,8 +36,7 @@ export function targetFilePage(): string {
 
 function sectionOf(key: string, form: Form, tables: KeyTables): readonly string[] {
   const { additionalProperties: named } = form;
-  const keys =
-    typeof named === "object" ? ["Each entry has these keys:", tables.of(named, key)] : [tables.of(form, key)];
+  const keys = typeof named === "object" ? ["Each entry has:", tables.of(named, key)] : [tables.of(form, key)];
   return [`## ${code(key)}`, sentence(form.description), ...keys];
 }
 

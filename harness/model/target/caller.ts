@@ -10,7 +10,7 @@ import { setup, setupRequest } from "./setup.ts";
 export const BEARER_HEADER = "authorization: Bearer ${token}";
 
 const loginRequest = setupRequest.extend({
-  path: path.optional().describe("The path of the request"),
+  path: path.optional().describe("The request's path"),
   url: z
     .url({ protocol: /^https?$/ })
     .meta({ title: "a URL such as http://localhost:8080/token" })
@@ -44,7 +44,7 @@ export const caller = z.strictObject({
     .describe(
       "The headers that identify this user. Secrets in them appear in no output. ${env:NAME} takes a value from the environment",
     ),
-  login: login.optional().describe("How this user gets a token. Idemproof logs the user in once for each environment"),
+  login: login.optional().describe("How this user gets a token, once for each environment"),
   setup: setup
     .optional()
     .describe(

@@ -38,7 +38,7 @@ export const pending = z.strictObject({
           "The final states in which the job had no effect. Default: words such as `failed`, `rejected`, and `canceled`",
         ),
     })
-    .describe("How Idemproof sees that the job has ended, when it polls the job with a GET"),
+    .describe("How a GET of the job shows that it has ended"),
   withinMs: z.int().min(100).max(600_000).default(30_000).describe("How long a job may take"),
 });
 

@@ -55,8 +55,8 @@ export const journey = z.strictObject({
     ),
   urlVariable: text(/^[A-Za-z_]\w*$/, "the name of a variable, such as BASE_URL")
     .optional()
-    .describe("The variable from which your test reads the service's URL. Default: `IDEMPROOF_URL`"),
-  port: z.int().min(1).max(65_535).optional().describe("The fixed port that your test calls, if it has one"),
+    .describe("The variable that gives your test the service's URL. Default: `IDEMPROOF_URL`"),
+  port: z.int().min(1).max(65_535).optional().describe("The fixed port that your test calls"),
   timeoutMs: z
     .int()
     .min(1_000)
@@ -66,7 +66,7 @@ export const journey = z.strictObject({
     .boolean()
     .optional()
     .describe(
-      "Set `true` if your test or service expects ids such as 1. With `false`, Idemproof gives each table a different first id. Default: Idemproof tries `false`, and then `true` if the test fails or seems to use a hard-coded id",
+      "Set `true` if your test or service expects ids such as 1. With `false`, Idemproof gives each table a different first id. Default: `false`, and then `true` if the test fails or seems to use a hard-coded id",
     ),
   environments: z
     .int()
@@ -74,14 +74,14 @@ export const journey = z.strictObject({
     .max(16)
     .optional()
     .describe(
-      "How many copies of the service run trials in parallel. Default: up to 8, as CPU and memory allow. Trials run one by one if the service has a fixed port, runs in your real project folder and not in a sandbox, or has a store that Idemproof cannot restore",
+      "How many copies of the service run trials in parallel. Default: up to 8, as CPU and memory allow. Trials run one by one if the service has a fixed port, runs unsandboxed in your project folder, or has a store that Idemproof cannot restore",
     ),
   pauseMs: z
     .int()
     .min(0)
     .optional()
     .describe(
-      "Some trials simulate a request that pauses until its lease or lock expires. This is the longest such pause. Idemproof changes stored timestamps, and does not really wait. 0 switches off the trials with such a pause. Default: 600000",
+      "The longest pause of a request whose lease or lock a trial lets expire. Idemproof changes stored timestamps instead of waiting. 0 switches these trials off. Default: 600000",
     ),
   volatile: z
     .array(pointer)
@@ -92,7 +92,7 @@ export const journey = z.strictObject({
     .min(0)
     .optional()
     .describe(
-      "How long the service must remember a key. Default: `contract.retentionMs`. If neither is set and the service forgets a key within ten minutes, the run asks you whether that is intended",
+      "How long the service must remember a key. Default: `contract.retentionMs`. If neither is set and the service forgets a key within ten minutes, the run asks",
     ),
   afterDecline: z
     .enum(["stored", "released"])
@@ -104,7 +104,7 @@ export const journey = z.strictObject({
     .enum(["stored", "released"])
     .optional()
     .describe(
-      "What a retry gets if the first request got a 202, and its job then failed permanently. `stored`: the retry may get that 202 again. `released`: the retry must do the work, or report the failure",
+      "What a retry gets if the job behind a 202 failed permanently. `stored`: it may get that 202 again. `released`: it must do the work, or report the failure",
     ),
   sentBy: z
     .record(z.string(), z.enum(["provider", "scheduler", "client"]))
@@ -122,7 +122,7 @@ export const journey = z.strictObject({
     .enum(["same-key", "allowed"])
     .optional()
     .describe(
-      "What the service must do if a retry contains the idempotency header twice. `same-key`: replay or refuse the retry. `allowed`: the retry may take effect again. Default: `allowed`, with a note in the report",
+      "For a retry with the idempotency header twice. `same-key`: the service must replay or refuse it. `allowed`: it may take effect again. Default: `allowed`, with a note in the report",
     ),
   userHeaders: z
     .record(z.string(), z.boolean())
@@ -146,7 +146,7 @@ export const journey = z.strictObject({
     .record(z.string(), z.enum(["once", "allowed"]))
     .optional()
     .describe(
-      "For each route: whether a single request may have the same effect twice, for example by sending two equal mails. `once` forbids that, and `allowed` accepts it",
+      "For each route: whether one request may have the same effect twice, such as two equal mails. `once` forbids that, and `allowed` accepts it",
     ),
   afterUndo: z
     .record(z.string(), z.enum(["runs", "ignored"]))
@@ -158,13 +158,13 @@ export const journey = z.strictObject({
     .record(z.string(), z.enum(["runs", "ignored"]))
     .optional()
     .describe(
-      "For each route: whether the service may ignore a new request while an earlier request's job is unfinished. `runs`: no, it must execute or refuse the request. `ignored`: yes, it may merge the two requests",
+      "For each route: whether the service may ignore a request while an earlier one's job is unfinished. `runs`: no, it must execute or refuse the request. `ignored`: yes, it may merge the two requests",
     ),
   otherSender: z
     .record(z.string(), z.enum(["runs", "ignored"]))
     .optional()
     .describe(
-      "For each route: whether the service may ignore an event because another sender has used the same event id. `runs`: no, it must execute or refuse the event. `ignored`: yes, it may drop the event",
+      "For each route: whether the service may ignore an event whose id another sender has used. `runs`: no, it must execute or refuse the event. `ignored`: yes, it may drop the event",
     ),
   lostWebhook: z
     .record(z.string(), z.enum(["recovers", "waits"]))

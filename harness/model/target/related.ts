@@ -24,8 +24,8 @@ const read = z
   .union([
     text(/^GET \/[!-~]*$/, "GET and a path such as GET /orders/${order}"),
     z.strictObject({
-      method: z.enum(["GET", "POST"]).default("GET").describe("The method of the request"),
-      path: path.describe("The path of the request"),
+      method: z.enum(["GET", "POST"]).default("GET").describe("The HTTP method"),
+      path: path.describe("The request's path"),
       headers: headers.optional().describe("Headers in addition to those of the first user"),
       body: z.union([z.string(), jsonObject]).optional().describe("JSON, or the whole body as text"),
       ignore: z.array(pointer).optional().describe("Fields of the response that may differ, such as `[/views]`"),
@@ -41,7 +41,7 @@ export const group = z.strictObject({
   setup: setup
     .optional()
     .describe(
-      "Requests that create a new object for each trial. All members of the group share the setup's values and ${operation}",
+      "Requests that create a new object for each trial. All members share the setup's values and ${operation}",
     ),
   same: members
     .optional()
@@ -63,11 +63,9 @@ export const group = z.strictObject({
     .min(1)
     .optional()
     .describe(
-      "For `race`: how many members may succeed. You must set this if your service accepts all members when they arrive one after another",
+      "For `race`: how many members may succeed. Required if your service accepts all members one after another",
     ),
-  read: read
-    .optional()
-    .describe("A request that returns the object's state. Set it if the database rows do not show that state"),
+  read: read.optional().describe("A request that returns the object's state. Set it if no database row shows that"),
 });
 
 export type GroupFile = z.output<typeof group>;

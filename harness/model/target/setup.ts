@@ -3,11 +3,11 @@ import { z } from "zod";
 import { field, headers, jsonObject, path, text } from "./schema-text.ts";
 
 export const setupRequest = z.strictObject({
-  method: z.enum(["GET", "POST", "PUT", "PATCH", "DELETE"]).default("POST").describe("The method of the request"),
-  path: path.describe("The path of the request"),
-  headers: headers.optional().describe("Headers of the request"),
+  method: z.enum(["GET", "POST", "PUT", "PATCH", "DELETE"]).default("POST").describe("The HTTP method"),
+  path: path.describe("The request's path"),
+  headers: headers.optional().describe("The request's headers"),
   body: z.union([z.string(), jsonObject]).optional().describe("JSON, or the whole body as text"),
-  form: jsonObject.optional().describe("The body as the fields of a form, instead of `body`"),
+  form: jsonObject.optional().describe("Form fields, instead of `body`"),
 });
 
 const stepName = text(/^[A-Za-z_][\w-]*$/, "a name such as account");
@@ -27,25 +27,21 @@ export const setup = z
       value: field
         .optional()
         .describe(
-          "The response field that later requests need, such as `/id`. If `header` is set, write a regular expression that extracts the value from that header",
+          "The response field that later requests need, such as `/id`. With `header`: a regular expression that extracts the value from it",
         ),
       header: z
         .string()
         .min(1)
         .optional()
         .describe(
-          "The response header that later requests need. For the header `location`, the step takes the last part of the URL's path by default",
+          "The response header that later requests need. Of `location`, the step takes the path's last part by default",
         ),
       more: z
         .record(
           stepName,
           z.strictObject({
-            value: field.optional().describe("Where this value is in the body of the response"),
-            header: z
-              .string()
-              .min(1)
-              .optional()
-              .describe("The name of the response header from which Idemproof reads this value"),
+            value: field.optional().describe("Where the response body has this value"),
+            header: z.string().min(1).optional().describe("The response header with this value"),
           }),
         )
         .optional()

@@ -25,7 +25,7 @@ const hmacSchema = z.strictObject({
   secretEncoding: z
     .enum(["utf8", "hex", "base64"])
     .optional()
-    .describe("How the secret is written. Default: `utf8`, which means plain text"),
+    .describe("How the secret is written. Default: `utf8` (plain text)"),
   validMs: z
     .int()
     .min(2_000)
@@ -88,7 +88,7 @@ export const signSchema = z.strictObject({
     .string()
     .min(1)
     .describe(
-      "The signing secret, which appears in no output. `svix` needs base64. For `standard-webhooks`, write `whsec_` and then base64. If that prefix is missing, Idemproof tries the secret both as base64 and as plain text",
+      "The signing secret, which appears in no output. `svix` needs base64. For `standard-webhooks`, write `whsec_` and then base64. Without that prefix, Idemproof tries both base64 and plain text",
     ),
   ...hmacSchema.shape,
 });

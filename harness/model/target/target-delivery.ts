@@ -19,13 +19,11 @@ export const delivery = z.strictObject({
     .meta({ title: "a JSON pointer such as /id, or a header such as { header: x-event-id }" })
     .optional()
     .describe(
-      "Where the message has its id, which stays the same in every delivery. Default for a queue: the property `messageId`",
+      "Where the message has its id, which every delivery repeats. Default for a queue: the property `messageId`",
     ),
-  headers: headers
-    .optional()
-    .describe("Headers of the request or the message. They can use the same placeholders as `body`"),
+  headers: headers.optional().describe("Headers of the request or message, with the same placeholders as `body`"),
   body: jsonObject.describe(
-    "The message. ${message} becomes its id, and ${operation} a value that is unique to the message. A webhook with the header `content-type: application/x-www-form-urlencoded` sends it as a form",
+    "The message. ${message} becomes its id, and ${operation} a value unique to the message. A webhook with the header `content-type: application/x-www-form-urlencoded` sends it as a form",
   ),
   setup: setup
     .optional()
@@ -33,6 +31,6 @@ export const delivery = z.strictObject({
       "Requests that create the object that each message refers to. In a `related` group, the group's `setup` applies instead",
     ),
   sign: signSchema.optional().describe("How the sender signs the message"),
-  slow: slow.optional().describe("A test hook in your service that makes the handler slow"),
-  fails: condition.optional().describe("A test hook in your service that returns a 5xx before any effect"),
+  slow: slow.optional().describe("Your service's test hook that makes the handler slow"),
+  fails: condition.optional().describe("Your service's test hook that returns a 5xx before any effect"),
 });

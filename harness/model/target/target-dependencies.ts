@@ -19,11 +19,9 @@ export const GUESSED_BODY = { id: "${id}" };
 export const GUESSED_KEY = { header: "Idempotency-Key" };
 
 const reply = z.strictObject({
-  status: status.default(200).describe("The status of the response"),
-  headers: headers.default({}).describe("The headers of the response"),
-  body: json
-    .optional()
-    .describe("JSON, or the whole body as text. The mock replaces ${id} with a new id for each call that it executes"),
+  status: status.default(200).describe("The response's status"),
+  headers: headers.default({}).describe("The response's headers"),
+  body: json.optional().describe("JSON, or the whole body as text. ${id} becomes a new id for each executed call"),
 });
 
 const response = reply.extend({
@@ -69,7 +67,7 @@ const webhook = z
       .array(text(/^[a-z_]+(\.[a-z_]+)+$/, "an event type such as invoice.paid"))
       .min(1)
       .optional()
-      .describe("The event types that the endpoint subscribes to. Default: all"),
+      .describe("The subscribed event types. Default: all"),
     customerPays: z
       .boolean()
       .default(true)
@@ -78,13 +76,13 @@ const webhook = z
       ),
     return: z
       .strictObject({
-        method: z.enum(["GET", "POST", "PUT", "PATCH"]).default("GET").describe("The method of the request"),
-        path: path.describe("The path of the request"),
-        body: jsonObject.optional().describe("The body of the request, as JSON"),
+        method: z.enum(["GET", "POST", "PUT", "PATCH"]).default("GET").describe("The HTTP method"),
+        path: path.describe("The request's path"),
+        body: jsonObject.optional().describe("The JSON body"),
       })
       .optional()
       .describe(
-        "The request with which the customer's browser returns to your service after the payment. It can contain {CHECKOUT_SESSION_ID} and {PAYMENT_INTENT_ID}. Default: a GET of `success_url`",
+        "The request with which the customer's browser returns after paying. It can contain {CHECKOUT_SESSION_ID} and {PAYMENT_INTENT_ID}. Default: a GET of `success_url`",
       ),
   })
   .meta({ title: "a map with route and secret" });
@@ -113,9 +111,7 @@ const dependency = z.strictObject({
     ),
   key: keyPlace
     .optional()
-    .describe(
-      "Where a call has its idempotency key. Default: where the preset expects it. Without a preset, the default is no key",
-    ),
+    .describe("Where a call has its idempotency key. Default: where the preset expects it, or else no key"),
   keyConfirmed: z
     .boolean()
     .optional()
@@ -139,7 +135,7 @@ const dependency = z.strictObject({
     .boolean()
     .optional()
     .describe(
-      "For a provider without idempotency keys. `true`: a repeated call fails the run, even after a fault. `false`: a call may repeat after a fault. If this is unset and a job repeats a call, the run asks you about it",
+      "For a provider without idempotency keys. `true`: a repeated call fails the run, even after a fault. `false`: a call may repeat after a fault. If unset, the run asks when a job repeats a call",
     ),
   required: z
     .array(calledRoute)
@@ -160,7 +156,7 @@ const dependency = z.strictObject({
     .int()
     .min(0)
     .optional()
-    .describe(`For the preset stripe: how long a change takes to appear in search results. Default: ${SEARCH_LAG_MS}`),
+    .describe(`For the preset stripe: how long a change takes to reach search results. Default: ${SEARCH_LAG_MS}`),
   oneAccount: z
     .boolean()
     .optional()
@@ -171,7 +167,7 @@ const dependency = z.strictObject({
     .array(z.string().min(1))
     .optional()
     .describe(
-      "Request parameters that the mock ignores. The preset stripe refuses an unknown parameter, unless you list it here. A route with `finds` uses each parameter as a search filter, unless you list it here. Write `[]` if the run asks, and all parameters are filters",
+      "Request parameters that the mock ignores. Otherwise the preset stripe refuses an unknown parameter, and a route with `finds` uses each as a search filter. Write `[]` if the run asks, and all parameters are filters",
     ),
   webhook: webhook
     .optional()

@@ -30,10 +30,7 @@ const fill = text(
 );
 
 const states = {
-  completed: z
-    .array(z.string())
-    .default(["completed"])
-    .describe("The values of `state` that mean that a key's request has finished"),
+  completed: z.array(z.string()).default(["completed"]).describe("The values of `state` for a finished request"),
 };
 
 const tableNames = z.array(z.string().min(1)).optional();
@@ -85,17 +82,17 @@ export function groundTruthOn(on: z.ZodType<string | string[], string | string[]
           .describe(
             "The databases to watch. Default: the databases that Idemproof starts, the SQLite files in ${scratch}, and the databases that `effects` and `totals` query",
           ),
-        watch: z.boolean().optional().describe("`false`: Idemproof does not look for effects in any table"),
+        watch: z.boolean().optional().describe("`false`: Idemproof watches no table for effects"),
       })
       .optional()
       .describe(
-        "Which writes count as effects. Idemproof detects effects by watching PostgreSQL, MySQL, SQLite, and Redis. Use these settings if it detects them wrongly",
+        "Corrects which writes count as effects. Idemproof detects them by watching PostgreSQL, MySQL, SQLite, and Redis",
       ),
     totals: z
       .union([sql, http, program])
       .optional()
       .describe(
-        "A query that returns one row for each operation, with sums such as the stock that this operation has used. Its column `operation` is the same as in `effects`. A duplicate request must not change the sums",
+        "A query that returns one row for each operation, with sums such as the stock that it used. Its column `operation` is as in `effects`. A duplicate request must not change the sums",
       ),
     rules: z
       .record(
@@ -105,11 +102,7 @@ export function groundTruthOn(on: z.ZodType<string | string[], string | string[]
             z.string(),
             z.strictObject({
               sql: z.string().describe("The query that must return no row"),
-              on: on
-                .optional()
-                .describe(
-                  "The database to query, or a list of several. You can omit it if there is only one SQL database",
-                ),
+              on: on.optional().describe("The databases to query. Optional with only one SQL database"),
             }),
           ])
           .meta({ title: "a query, or a map with sql and on" }),
@@ -134,7 +127,7 @@ export function groundTruthOn(on: z.ZodType<string | string[], string | string[]
       ])
       .optional()
       .describe(
-        "A query that returns one row for each stored idempotency key, with the columns `key` and `state`. The optional column `expires` says when an unfinished key becomes free. A null in `expires` means that the key is stuck for ever",
+        "A query that returns one row for each stored idempotency key, with the columns `key` and `state`. The optional column `expires` says when an unfinished key becomes free. A null there means never",
       ),
   };
 }

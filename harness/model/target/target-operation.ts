@@ -23,7 +23,7 @@ export const variation = z
 
 export const condition = z.strictObject({
   headers: headers.describe(
-    "Request headers that switch this test hook on. The service must ignore them when it compares payloads",
+    "Request headers that enable this hook. The service's comparison of payloads must ignore them",
   ),
 });
 export const slow = condition.extend({
@@ -45,20 +45,16 @@ const operationKeys = z.strictObject({
         .enum(["POST", "PUT", "PATCH", "DELETE", "GET"])
         .default("POST")
         .describe("The HTTP method. `GET` needs `once`, `scheduled`, or a group in `related`"),
-      path: path.describe("The path of the request. It may contain ${operation}, like the body"),
-      headers: headers.optional().describe("Headers in addition to those of the user"),
+      path: path.describe("The request's path. It may contain ${operation}, like the body"),
+      headers: headers.optional().describe("Headers besides the user's"),
       body: z
         .union([z.string(), jsonObject])
         .optional()
-        .describe("JSON, or the whole body as text. ${operation} becomes a value that is unique to the operation"),
-      form: jsonObject
-        .optional()
-        .describe(
-          "The body as the fields of a form, instead of `body`. A field inside another one is sent as `card[number]`",
-        ),
+        .describe("JSON, or the whole body as text. ${operation} becomes a value unique to the operation"),
+      form: jsonObject.optional().describe("Form fields, instead of `body`. A nested field is sent as `card[number]`"),
     })
     .meta({ title: "a map with path, or `command` in its place" })
-    .describe("The request that a client sends for this operation"),
+    .describe("The request that a client sends"),
   command: text(/\S/, "a shell command such as node run.js")
     .optional()
     .describe(
@@ -93,7 +89,7 @@ const operationKeys = z.strictObject({
     .meta({ title: "a list of JSON pointers such as /amount, or a map of them" })
     .default([])
     .describe(
-      "The fields that Idemproof changes when it reuses a key with another payload. List the fields, or give each a second valid value, as in `{ /amount: 2999 }`",
+      "The fields to change when a key is reused with another payload. List them, or give each a second valid value, as in `{ /amount: 2999 }`",
     ),
   equal: z
     .array(variation)
@@ -125,8 +121,8 @@ const operationKeys = z.strictObject({
   query: text(/^[!"$->@-~]+$/, "a query without its question mark, such as channel=phone")
     .optional()
     .describe("A query string that changes the meaning of this request"),
-  slow: slow.optional().describe("A test hook in your service that makes the handler slow"),
-  fails: condition.optional().describe("A test hook in your service that returns a 5xx before any effect"),
+  slow: slow.optional().describe("Your service's test hook that makes the handler slow"),
+  fails: condition.optional().describe("Your service's test hook that returns a 5xx before any effect"),
   downstream: z
     .boolean()
     .default(false)
@@ -136,7 +132,7 @@ const operationKeys = z.strictObject({
       phases: z
         .array(text(/^[a-z][a-z-]*$/, "a phase such as claimed"))
         .min(1)
-        .describe("The phases that have a hook, in the order in which a request reaches them"),
+        .describe("The phases with a hook, in the order that a request reaches them"),
     })
     .optional()
     .describe(
@@ -145,15 +141,15 @@ const operationKeys = z.strictObject({
   sign: signSchema.optional().describe("How each request is signed, if the service verifies that"),
   baseline: z
     .strictObject({
-      path: path.optional().describe("The path to use instead of `request.path`"),
-      headers: headers.optional().describe("Headers in addition to those of the request"),
+      path: path.optional().describe("A path instead of `request.path`"),
+      headers: headers.optional().describe("Headers besides the request's"),
     })
     .optional()
     .describe("For `bench`: how to reach the same operation without its idempotency code"),
   large: z
     .strictObject({
-      path: path.optional().describe("The path to use instead of `request.path`"),
-      headers: headers.optional().describe("Headers in addition to those of the request"),
+      path: path.optional().describe("A path instead of `request.path`"),
+      headers: headers.optional().describe("Headers besides the request's"),
       body: jsonObject.optional().describe("Fields that replace those of the body"),
     })
     .optional()

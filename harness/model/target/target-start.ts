@@ -49,7 +49,7 @@ export const start = z.strictObject({
     .union([command, migrate])
     .optional()
     .describe(
-      "A command that creates the schema and data. It runs once, and each environment gets a copy of the resulting stores and ${scratch}",
+      "A command that creates the schema and data once. Each environment gets a copy of the resulting stores and ${scratch}",
     ),
   cache: z
     .boolean()
@@ -60,7 +60,7 @@ export const start = z.strictObject({
     .describe("A command that runs in each environment, after `migrate` and before the replicas"),
   seed: command
     .optional()
-    .describe("A command that creates data through your API. It runs in each environment, when the replicas are ready"),
+    .describe("A command that creates data through your API in each environment, when the replicas are ready"),
   prepareMs: z
     .int()
     .min(100)
@@ -94,7 +94,7 @@ export const start = z.strictObject({
     .strictObject({ env: variables.describe("Variables added to `env` for the other version") })
     .optional()
     .describe(
-      "Simulates the deployment of another version of the service, such as one that hashes payloads differently. Each version must recognise the keys that the other has stored",
+      "Simulates deploying another version of the service, such as one that hashes payloads differently. Each version must recognise the keys that the other has stored",
     ),
   baseline: z
     .strictObject({
@@ -108,7 +108,7 @@ export const start = z.strictObject({
     .min(1)
     .max(16)
     .default(2)
-    .describe("How many processes of the service run. A single process would hide races between processes"),
+    .describe("How many processes of the service run. A single one would hide races between them"),
   ready: route
     .optional()
     .describe(
@@ -141,7 +141,7 @@ export const start = z.strictObject({
     .boolean()
     .optional()
     .describe(
-      "`false`: Idemproof does not load its tracing code into Node.js or Python, so a failure does not show the line in your source",
+      "`false`: Idemproof loads no tracing code into Node.js or Python, so a failure shows no line of your source",
     ),
   toxiproxy: z
     .boolean()

@@ -8,7 +8,7 @@ export const work = z.strictObject({
     .max(1_800_000)
     .optional()
     .describe(
-      "The longest time until your queue retries a failed or abandoned job: its lease or retry delay, plus its polling interval. The run waits this long after its last fault. If this is unset and a job's work is missing, the run asks you about it",
+      "The longest time until your queue retries a failed or abandoned job: its lease or retry delay, plus its polling interval. The run waits this long after its last fault. If unset, the run asks about a job's missing work",
     ),
   redelivers: z
     .boolean()

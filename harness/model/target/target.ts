@@ -30,7 +30,7 @@ const limit = z.strictObject({
   harm: z.enum(HARM_IDS).describe("What goes wrong for the client"),
   when: z.enum(SITUATIONS).describe("The only situation in which the run accepts this harm"),
   says: z.string().min(1).describe("A quotation from the documentation that admits the harm"),
-  source: z.string().min(1).describe("Where the quotation in `says` comes from, such as a URL"),
+  source: z.string().min(1).describe("Where `says` comes from, such as a URL"),
 });
 
 export const targetSchema = z
@@ -43,9 +43,7 @@ export const targetSchema = z
       .record(z.string().min(1), z.string().min(1))
       .optional()
       .describe('The exact versions under test, such as `{ idemkit: "1.0.2" }`. `idemproof matrix` shows them'),
-    start: start
-      .optional()
-      .describe("How Idemproof starts the service. Leave this out if it is already running at `urls`"),
+    start: start.optional().describe("How Idemproof starts the service. Omit this if it already runs at `urls`"),
     processor: z
       .strictObject({
         honoursKeys: z
@@ -60,11 +58,7 @@ export const targetSchema = z
       .describe(
         "The APIs and mail servers that your service calls, by name. Idemproof mocks each at ${dependency.NAME}, and counts calls to it as effects",
       ),
-    urls: z
-      .array(url)
-      .min(1)
-      .optional()
-      .describe("Instead of `start`: the URL of each replica of a service that is already running"),
+    urls: z.array(url).min(1).optional().describe("Instead of `start`: the URL of each replica of a running service"),
     http2: z
       .union([z.literal("${http2Port}"), z.array(url).min(1)])
       .optional()
@@ -73,12 +67,12 @@ export const targetSchema = z
       ),
     arrival: z
       .strictObject({
-        header: z.string().describe("The header with the time at which the request arrived"),
-        answered: z.string().optional().describe("The header with the time at which the service responded"),
+        header: z.string().describe("The header that says when the request arrived"),
+        answered: z.string().optional().describe("The header that says when the service responded"),
       })
       .optional()
       .describe(
-        "Response headers with timestamps, in microseconds of a monotonic clock. Reports use them to show how close together concurrent requests arrived",
+        "Response headers with timestamps, in microseconds of a monotonic clock, so that reports show how close together concurrent requests arrived",
       ),
     callers: z
       .record(z.string(), caller)
@@ -106,12 +100,12 @@ export const targetSchema = z
       .record(z.string(), group)
       .meta({ title: "a map of groups" })
       .optional()
-      .describe("Groups, by name. A group's members are operations and deliveries that act on the same object"),
+      .describe("Groups, by name, of operations and deliveries that act on one object"),
     untested: z
       .array(route)
       .optional()
       .describe(
-        "Routes that write data and that you leave untested on purpose, such as `[POST /refunds]`. The run does not ask about them",
+        "Writing routes that you leave untested on purpose, such as `[POST /refunds]`. The run does not ask about them",
       ),
     untestedCode: z
       .record(z.string(), z.string())
@@ -132,7 +126,7 @@ export const targetSchema = z
         env: variables.describe("Variables added to `start.env`, for example to switch off background timers"),
       })
       .optional()
-      .describe("Settings that apply only to `idemproof explore`"),
+      .describe("Settings only for `idemproof explore`"),
     load: z
       .strictObject({
         env: variables
@@ -146,7 +140,7 @@ export const targetSchema = z
       })
       .optional()
       .describe(
-        "Settings that apply only to `idemproof load`. If keys expire within seconds in your other tests, give the keys a longer retention here. Under overload, a key could otherwise expire while a request waits",
+        "Settings only for `idemproof load`. If your keys expire within seconds, keep them longer here, or one may expire while a request waits under overload",
       ),
     envelope: envelopeSetting.optional(),
     redact: z
@@ -172,7 +166,7 @@ export const targetSchema = z
       .enum(SIZE_NAMES)
       .optional()
       .describe(
-        "How many concurrent duplicates and how many keys a scenario uses. Default: chosen from the service's measured speed",
+        "How many concurrent duplicates and keys a scenario uses. Default: chosen from the service's measured speed",
       ),
     work: work.optional().describe("Settings for background jobs and their workers"),
     patienceMs: z
