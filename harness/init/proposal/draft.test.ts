@@ -6,7 +6,13 @@ test("the target of a journey has that journey, also if Stripe's mock sends webh
   const stripe = { preset: "stripe", webhook: { route: "POST /webhooks/stripe", secret: "whsec_example" } };
   const given = {
     name: "shop",
-    place: { start: { command: "node server.mjs", ready: "GET /", env: { STRIPE_API_BASE: "${dependency.stripe}" } } },
+    place: {
+      start: {
+        command: "node server.mjs",
+        ready: "GET /",
+        env: { PORT: "${port}", STRIPE_API_BASE: "${dependency.stripe}" },
+      },
+    },
     own: { dependencies: { stripe } },
     journeys: { smoke: { command: "node smoke.mjs" } },
   };
