@@ -3,7 +3,7 @@
 import type { StateChange } from "../../../../model/run/state-changes.ts";
 import type { TrialPlan } from "../../../../model/run/trial-plan.ts";
 import { type PlannedTrial, toPlay } from "../../../plans/planned-trial.ts";
-import { burstTrials, type Handler, heldTrials } from "../../../plans/route-plans.ts";
+import { burstTrials, crowdTrials, type Handler, heldTrials } from "../../../plans/route-plans.ts";
 import type { RouteRun } from "../../../play/route-run.ts";
 import type { Extent, JourneyRoute } from "../../journey-route.ts";
 import { handlerOf, tryAll, tryHolds, withoutTriedJobs } from "../try-plans.ts";
@@ -49,14 +49,21 @@ async function openingOf(run: RouteRun, ofJob: readonly TrialPlan[], all: readon
   return undefined;
 }
 
-export async function tryBursts({ run, plays }: JourneyRoute, { isQuick }: Pick<Extent, "isQuick">): Promise<void> {
+export async function tryBursts(
+  { run, plays, request }: JourneyRoute,
+  { isQuick }: Pick<Extent, "isQuick">,
+): Promise<void> {
   if (run.hasFailed("duplicate-race")) return;
   const handler = await handlerOf(run, run.name);
   const { changes } = (await run.setting.baselines.of([run.name])).trial.end;
   if (racesByChance(handler, changes)) run.omitted.add(BY_CHANCE);
-  const bursts = burstTrials(handler);
+  const bursts = burstsOf(handler, changes, request.onceBy !== undefined);
   const isShort = isQuick && (plays.isCostly || plays.restoring.restarts);
   await tryAll(run, isShort ? bursts.slice(0, BURSTS_WITH_RESTARTS) : bursts);
+}
+
+export function burstsOf(handler: Handler, changes: readonly StateChange[], isOnce: boolean): readonly TrialPlan[] {
+  return [...burstTrials(handler), ...(isOnce && racesByChance(handler, changes) ? crowdTrials(handler.member) : [])];
 }
 
 /** Whether the request writes a store, although no proxy has seen a write. */
