@@ -36,6 +36,14 @@ test("a response whose values no effect has is a violation that shows both", () 
   });
 });
 
+test("the response to an accepted invalid body is not compared, because its row may lack the marker", () => {
+  const sketch = new HistorySketch()
+    .attempt({ payload: { kind: "invalid" } }, 0, 5, answer(201, { id: "unmarked" }))
+    .attempt({}, 10, 15, answer(201, { id: "marked" }))
+    .books([effect("op", { id: "marked" })]);
+  expect(check(sketch).result).toBe("pass");
+});
+
 test.each<[unknown, string]>([
   [10, "10.00"],
   ["10", "10.0"],
@@ -212,7 +220,7 @@ test("agrees with a brute-force checker", () => {
     let checked = 0;
     let violated = 0;
     for (const recorded of history.attempts.filter(succeeded)) {
-      if (recorded.attempt.payload.kind === "changed") continue;
+      if (["changed", "invalid"].includes(recorded.attempt.payload.kind)) continue;
       const { reference } = recorded.attempt;
       if (mayShowAnother(history, recorded)) continue;
       const held = history.effects.value.get(reference) ?? [];

@@ -7,7 +7,7 @@
 import { fieldIn, isPattern } from "../../../core/field.ts";
 import { parseJson, valueAt } from "../../../core/json.ts";
 import type { Effect, EndpointFacts } from "../../../model/run/event.ts";
-import type { History, OperationRecord, Recorded } from "../../../model/run/history.ts";
+import type { History, OperationRecord } from "../../../model/run/history.ts";
 import {
   excusedSkip,
   type Invariant,
@@ -17,6 +17,7 @@ import {
   withoutGroundTruth,
 } from "../../../model/run/invariant.ts";
 import { endpointOf, isSuccess, name } from "../../../model/run/responses.ts";
+import { mayLackMarker } from "../evidence/effects/acknowledgement.ts";
 import { mayShowOthers, nothingRemembered, rememberedReferences } from "../evidence/effects/reference-use.ts";
 
 export const effectMatchesAnswer = {
@@ -89,7 +90,7 @@ function compared(history: History, { reference, attempts }: OperationRecord, in
   let checked = 0;
   let isSilent = false;
   for (const recorded of attempts) {
-    if (!isSuccess(history, recorded) || mayHaveAnotherMarker(recorded)) continue;
+    if (!isSuccess(history, recorded) || mayLackMarker(recorded.attempt)) continue;
     const mapping = endpointOf(history, recorded).answer;
     const { body } = recorded.outcome;
     // An outline has every id, but not every text.
@@ -134,11 +135,6 @@ export function agreesWith(effect: Effect, text: string, { answer, foreignColumn
  * in the response.
  */
 const SAME_NAMES = " (fields and columns are matched by name, unless `operations.*.answer` maps them)";
-
-/** Whether the attempt changed a field. That field may hold the marker by which its effect is found. */
-function mayHaveAnotherMarker({ attempt: { payload } }: Recorded): boolean {
-  return payload.kind === "changed";
-}
 
 /** Maps each effect column to the response's value for it. Omits values that cannot be compared, such as times. */
 function valuesShown(

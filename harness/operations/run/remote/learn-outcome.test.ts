@@ -7,7 +7,7 @@ import type { Stage } from "../stage.ts";
 import { withOtherQuery } from "./learn-outcome.ts";
 import { ENDPOINT, operationOf } from "./request-fields.ts";
 
-/** The service accepts everything, and its response shows only the parameter `channel`. */
+/** The service accepts everything, and its response shows only the parameter `channel`, inside a sentence. */
 async function learn(query: string, remote: NonNullable<Target["remote"]> = { findsOutcome: true }) {
   const operations = { [ENDPOINT]: { request: { method: "POST", path: `/refunds?${query}`, body: {} } } };
   const file = { name: "refunds", urls: ["http://127.0.0.1:1"], operations };
@@ -17,7 +17,7 @@ async function learn(query: string, remote: NonNullable<Target["remote"]> = { fi
     const { path } = operationOf(one).request;
     paths.push(path);
     const channel = new URLSearchParams(path.split("?")[1]).get("channel");
-    return { attempt: { endpoint: ENDPOINT }, outcome: answer(201, { channel }) } as Sent;
+    return { attempt: { endpoint: ENDPOINT }, outcome: answer(201, { text: `sent by ${channel}` }) } as Sent;
   };
   const lesson = await withOtherQuery({ target } as Stage, target, send, await send(target));
   return { found: operationOf(lesson.target).query, tried: paths.slice(1) };

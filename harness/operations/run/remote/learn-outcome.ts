@@ -56,8 +56,10 @@ async function matters(stage: Stage, send: Send, plain: Sent, change: Change): P
   return isShown || DECISIVE.test(pointer) || !isSuccess(stage, await send(before, name));
 }
 
-/** Counts a value in the response. Skips ids, because a sequential id could equal a small number by chance. */
+/** Counts a value in the response, and a text also inside a longer one. Skips ids, because a sequential id could equal a small number by chance. */
 function timesIn({ outcome }: Sent, wanted: unknown): number {
   const leaves = outcome.kind === "responded" ? leavesOf(parseJson(outcome.body.outline ?? outcome.body.text)) : [];
-  return leaves.filter(({ pointer, value }) => !mayNameId(pointer) && String(value) === String(wanted)).length;
+  const isText = typeof wanted === "string" && /\p{L}/u.test(wanted);
+  const shows = (value: string): boolean => (isText ? value.includes(wanted) : value === String(wanted));
+  return leaves.filter(({ pointer, value }) => !mayNameId(pointer) && shows(String(value))).length;
 }
