@@ -51,7 +51,8 @@ h1.result + p { max-width: none; }
 .pic .halo { stroke-width: 5px; }
 .hover { fill: transparent; }
 .hover:hover { fill: var(--ink); fill-opacity: 0.08; }
-.legend li { display: inline-flex; align-items: center; gap: 6px; margin-inline-end: 14px; font-size: 12px; color: var(--soft); }
+.legend li { display: inline-flex; align-items: center; gap: 6px; margin-inline-end: 14px; font-size: 12px; color: var(--soft); overflow-wrap: anywhere; }
+#statuses tbody th { white-space: normal; overflow-wrap: anywhere; }
 .next ul.legend:last-child { margin-bottom: 12px; }
 .legend svg { flex: none; }
 .pic.routes { max-width: 800px; }
