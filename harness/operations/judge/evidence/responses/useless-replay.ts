@@ -6,7 +6,7 @@
 import { isContainer, parseJson } from "../../../../core/json.ts";
 import type { History, KeyGroup } from "../../../../model/run/history.ts";
 import { valuesIn, wholeText } from "../../../../model/run/response-values.ts";
-import { isRejected, isSuccess, type RecordedResponse } from "../../../../model/run/responses.ts";
+import { isRejected, isSuccess, isTurnedAway, type RecordedResponse } from "../../../../model/run/responses.ts";
 import { excerpt, sameBody } from "../../../../model/target/operation.ts";
 import { PRICE } from "../../../../model/text/amounts.ts";
 import { isAfter } from "../keys/key-group.ts";
@@ -86,6 +86,8 @@ function otherAmount(one: RecordedResponse, other: RecordedResponse): Difference
 function refusalAsSuccess(history: History, { kinds, attempts }: KeyGroup): UselessReplay | null {
   const [first] = attempts;
   if (!kinds.every(({ payload }) => payload.kind === "invalid") || !first || !isRejected(history, first)) return null;
+  // A request that was turned away has not run, so its retry may succeed.
+  if (isTurnedAway(first)) return null;
   const known = new Set(idsIn(first, history.contract).keys());
   const replay = attempts.find(
     (one): one is RecordedResponse =>
