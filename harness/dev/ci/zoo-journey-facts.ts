@@ -63,7 +63,7 @@ export const SYMPTOMS: readonly (readonly [RegExp, readonly string[]])[] = [
   [/paid-in-full/, ["payment-drops-cents"]],
 ];
 
-const OF_STRIPE = "`init` cannot complete a journey whose Stripe mock sends the webhooks";
+const OF_STRIPE = "Stripe's mock sends its webhooks only to operations, and the test sends none";
 
 /** Why a quick run of a journey does not show each of the other defects. */
 export const NOT_AS_JOURNEYS: Readonly<Record<string, string>> = {

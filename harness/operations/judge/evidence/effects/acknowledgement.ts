@@ -1,8 +1,8 @@
 /** Finds acknowledged operations, and how many effects they must have. */
 
 import { grouped } from "../../../../core/grouped.ts";
-import type { Recorded } from "../../../../model/run/history.ts";
-import { isAlwaysNewAgain, isSuccess } from "../../../../model/run/responses.ts";
+import type { History, Recorded } from "../../../../model/run/history.ts";
+import { endpointOf, isAlwaysNewAgain, isSuccess } from "../../../../model/run/responses.ts";
 import { AFTER_RETENTION_MS } from "../../../../model/run/tolerances.ts";
 import type { Contract } from "../../../../model/target/contract.ts";
 import type { Attempt, Micros } from "../../../../model/target/operation.ts";
@@ -38,7 +38,7 @@ export const acknowledgementsByReference = oncePerHistory((history): ReadonlyMap
   const byReference = new Map<string, Acknowledged>();
   const uses = new Map<string, Use>();
   const acceptedInvalid = grouped(
-    history.attempts.filter((one) => one.attempt.payload.kind === "invalid" && isSuccess(history, one)),
+    history.attempts.filter((one) => isInvalidRequest(history, one) && isSuccess(history, one)),
     ({ attempt }) => askedBy(contract, attempt),
   );
   for (const { reference, attempts, lastAt } of history.operations) {
@@ -66,6 +66,12 @@ export const acknowledgementsByReference = oncePerHistory((history): ReadonlyMap
   }
   return byReference;
 });
+
+/** A receiver also acknowledges an event that it cannot use. That success shows no effect, and excuses no later loss. */
+function isInvalidRequest(history: History, one: Recorded): boolean {
+  const { payload } = one.attempt;
+  return payload.kind === "invalid" && payload.eventOf === undefined && !endpointOf(history, one).deliveryContract;
+}
 
 /** A changed or invalid body may have lost the marker that identifies its effect, so its success proves no loss. */
 export function mayLackMarker({ payload }: Attempt): boolean {
