@@ -13,6 +13,8 @@ import { startTrivialServer } from "./load-servers.ts";
 
 const { seconds } = parseArgs({ options: { seconds: { type: "string", default: "30" } } }).values;
 const [CONNECTIONS, RATE] = ["32", "2000"];
+/** A tool that sends fewer has not started its traffic. */
+const REQUESTS_MIN = 100;
 const BODY = '{"amount":1999}';
 
 await using server = await startTrivialServer();
@@ -52,7 +54,7 @@ function k6(scenario: object): readonly string[] {
 async function measure(name: string, command: readonly string[]): Promise<void> {
   const { stderr } = await runProcess("time", ["-o", "time.txt", "-f", "%U %S %M", ...command], { directory });
   const requests = Number(await (await fetch(new URL("/writes", server.url))).text());
-  if (requests === 0) throw new Error(`${name} sent no request: ${stderr}`);
+  if (requests < REQUESTS_MIN) throw new Error(`${name} sent only ${requests} requests: ${stderr}`);
   const figures = readFileSync(join(directory, "time.txt"), "utf8").trim().split(/\s/).slice(-3);
   const [user = 0, system = 0, kib = 0] = figures.map(Number);
   const [perSecond, mib] = [requests / (user + system), kib / 1024].map(Math.round);

@@ -7,7 +7,8 @@ import type { AddressInfo } from "node:net";
 
 /** The keep-alive timeout is longer than a benchmark round, so that connections stay open. */
 const KEEP_ALIVE_MS = 120_000;
-const RESPONSE = '{"id":"1","amount":1999,"currency":"usd"}';
+/** It has no id, because a load refuses a service that gives two keys the same object. */
+const RESPONSE = '{"amount":1999,"currency":"usd"}';
 
 let writes = 0;
 
