@@ -94,7 +94,7 @@ function judgementWith(
   return judgeRun(historyOf([...events.toSpliced(-2, 0, ...groups), ...later]));
 }
 
-function groupOfRoute(sketch: RouteSketch, index: number): RouteGroup {
+export function groupOfRoute(sketch: RouteSketch, index: number): RouteGroup {
   const {
     table = "orders",
     rows = 1,

@@ -15,7 +15,6 @@ export function joinedRuns(own: RouteGroup, earlier: readonly RouteGroup[]): Rou
   // The self-check, which tests the judge by planting defects in results, uses the trials in `main`.
   const main = all.reduce((best, one) => (rankOf(one) >= rankOf(best) ? one : best));
   const others = all.filter((one) => one !== main && one.trials.some(({ kind }) => kind !== "clean"));
-  const remarks = [...new Set(all.flatMap(({ facts }) => facts.remarks ?? []))];
   // If any run saw the service execute a repeated request a second time, keep that result.
   const { repeat, wasSafe } = all.findLast(({ facts }) => facts.repeat?.effect === "runs-again")?.facts ?? {};
   const partners = Object.keys(joined.facts.varyingWith ?? {});
@@ -27,7 +26,6 @@ export function joinedRuns(own: RouteGroup, earlier: readonly RouteGroup[]): Rou
       gaps: withoutPlayed(joined),
       varying: varyingIn(({ facts }) => facts.varying),
       varyingWith: Object.fromEntries(partners.map((one) => [one, varyingIn(({ facts }) => facts.varyingWith?.[one])])),
-      ...(remarks.length > 0 && { remarks }),
       ...(repeat && { repeat }),
       ...(wasSafe && { wasSafe }),
     },

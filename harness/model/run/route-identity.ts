@@ -21,6 +21,14 @@ export interface RouteIdentity {
   readonly headerTwice?: string;
 }
 
+/** Joins what the experiments of two environments or runs have measured. */
+export function joinedIdentities(one?: RouteIdentity, other?: RouteIdentity): RouteIdentity | undefined {
+  if (one === undefined || other === undefined) return one ?? other;
+  const parts = [...new Set([...one.parts, ...other.parts])];
+  const unknown = [...new Set([...one.unknown, ...other.unknown])].filter((part) => !parts.includes(part));
+  return { ...one, ...other, parts, unknown };
+}
+
 /** A scorecard cell that waits for the answer to a question, because only the owner knows what the route promises. */
 export interface QuestionGap extends CellGap {
   readonly question?: Question;

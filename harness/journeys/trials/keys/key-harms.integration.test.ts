@@ -1,5 +1,4 @@
 // @module-tag toxiproxy
-import { randomUUID } from "node:crypto";
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import { idemproof } from "../../../dev/testing/command.ts";
@@ -23,8 +22,9 @@ const BROKEN = {
 };
 
 test("without a contract, an odd key or a refused request fails a route only if it does harm", async () => {
-  const steps = [...CORRECT, ...Object.keys(BROKEN)].map((path) => {
-    const key = path === "/folds-mixed" ? "q83vEjRWeJCrze8SNFZ4kA" : randomUUID();
+  const steps = [...CORRECT, ...Object.keys(BROKEN)].map((path, index) => {
+    const uuid = `37e6f344-1667-44cd-b527-6d43a0f0c1${index + 10}`;
+    const key = path === "/folds-mixed" ? "q83vEjRWeJCrze8SNFZ4kA" : uuid;
     return { request: { path, headers: { "idempotency-key": key }, body: { item: "book", amount: 1999 } } };
   });
   const env = { PORT: "${port}", DATABASE_URL: "${postgres}" };

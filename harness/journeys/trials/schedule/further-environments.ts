@@ -169,12 +169,9 @@ export class FurtherEnvironments {
     const take = await journey.follow(first);
     const routes: JourneyRoute[] = [];
     onReady();
+    // A route without a trial counts too, because an experiment may have measured a fact of it.
     const records = () =>
-      routes.flatMap((one) =>
-        one.run.trials.length + one.run.omitted.size + one.run.gaps.length > 0 || one.run.facts.pairs
-          ? orBareRecord(one.run, () => traces.addedTo(furtherRecordOf(journey, one)))
-          : [],
-      );
+      routes.map((one) => orBareRecord(one.run, () => traces.addedTo(furtherRecordOf(journey, one))));
     this.#records.set(journey, records);
     first.service.trialWatch?.tell(`${this.#records.size + 1} environments share the trials`);
     const work = { first, environment: target, routes, take, isQuick: this.#isQuick };

@@ -3,6 +3,7 @@
 import { joinedLives } from "../../../model/run/key-life.ts";
 import { routeLine, siteOf } from "../../../model/run/outbound.ts";
 import type { RouteGroup, RouteTrial } from "../../../model/run/route-group.ts";
+import { joinedIdentities } from "../../../model/run/route-identity.ts";
 import type { CellGap } from "../../../model/run/scorecard.ts";
 import { redacted } from "../../../model/target/secrets.ts";
 import { refusalNotes } from "../../../service/run-context.ts";
@@ -149,12 +150,16 @@ function unplayedGaps(
 
 /** Adds what another environment has recorded about the same route. */
 export function joinedRecords(own: RouteGroup, other: RouteGroup): RouteGroup {
+  const remarks = [...new Set([other, own].flatMap(({ facts }) => facts.remarks ?? []))];
+  const identity = joinedIdentities(other.facts.identity, own.facts.identity);
   return {
     ...own,
     members: [...new Set([...own.members, ...other.members])],
     facts: {
       ...own.facts,
       keyLife: joinedLives(other.facts.keyLife, own.facts.keyLife),
+      ...(remarks.length > 0 && { remarks }),
+      ...(identity && { identity }),
       onceBy: { ...other.facts.onceBy, ...own.facts.onceBy },
       requests: { ...other.facts.requests, ...own.facts.requests },
       varyingWith: { ...other.facts.varyingWith, ...own.facts.varyingWith },
