@@ -83,6 +83,7 @@ export function measuredLoad(
       hasGroundTruth,
       gaps: [
         ...findings.gaps,
+        ...load.clients.lockGaps,
         ...questionGaps(ready, findings),
         ...effectGaps(load, ready, findings, watched),
         ...(hasGroundTruth || facts.needsEffects ? [] : blindSpots(load, findings)),

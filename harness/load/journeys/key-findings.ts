@@ -1,6 +1,5 @@
 /** Judges the promises of a key that the sums of a journey cannot show. */
 
-import { counted } from "../../core/counted.ts";
 import { spanText } from "../../core/span-text.ts";
 import { weighed } from "../../model/judging/harm.ts";
 import type { Invariant } from "../../model/run/invariant.ts";
@@ -12,7 +11,7 @@ import { everyKeyResolves } from "../../operations/judge/invariants/every-key-re
 import { noReplayAcrossMismatch } from "../../operations/judge/invariants/no-replay-across-mismatch.ts";
 import { type Findings, NO_FINDINGS, NO_REQUESTS } from "../judging/findings.ts";
 import type { LoadViolation } from "../report/load-report.ts";
-import { lockLimitOf } from "../traffic/last-retries.ts";
+import { lockGaps, lockLimitOf, stuckText } from "../traffic/last-retries.ts";
 import { decidesOutcome } from "./field-control.ts";
 import { routesOf } from "./journey.ts";
 import type { Sighting, Sign } from "./key-evidence.ts";
@@ -50,18 +49,14 @@ export async function keyFindings(ready: ReadyJourneys, sightings: readonly Sigh
   const replayed: Sighting[] = [];
   for (const one of all("replayed")) if (await decidesOutcome(ready, one.step, one.field ?? "")) replayed.push(one);
   const [locked, limit] = [all("locked"), lockLimitOf(target.contract, target.file.patienceMs)];
-  const keys = counted(
-    locked.reduce((sum, { count }) => sum + count, 0),
-    "sampled key",
-  );
-  const stuck = `${keys} stayed stuck for ${spanText(limit.ms)} of retries`;
+  const keys = locked.reduce((sum, { count }) => sum + count, 0);
   return {
     ...NO_FINDINGS,
     violations: [
       ...violationOf(limit.is === "promised" ? locked : [], {
         invariant: everyKeyResolves,
         kind: "no-final-response",
-        found: stuck,
+        found: stuckText(limit, keys),
         expected: `a final response within ${spanText(limit.ms)}`,
       }),
       ...violationOf(replayed, {
@@ -77,11 +72,6 @@ export async function keyFindings(ready: ReadyJourneys, sightings: readonly Sigh
         expected: "a response of its own",
       }),
     ],
-    gaps:
-      limit.is === "assumed" && locked.length > 0
-        ? [
-            `at ${routes(locked)}, ${stuck}. If your lease is longer, set \`contract.leaseMs\`. If a key must be free by then, set \`patienceMs\``,
-          ]
-        : [],
+    gaps: lockGaps(limit, routes(locked), keys),
   };
 }

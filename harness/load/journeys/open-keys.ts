@@ -1,12 +1,12 @@
 /** The keys of a journey's users who gave up. They are retried after the load, while the service is idle. */
 
 import { grouped } from "../../core/grouped.ts";
-import { isRetryInTime, isThrottled } from "../../model/run/retry-policy.ts";
+import { isRetryInTime } from "../../model/run/retry-policy.ts";
 import type { Contract } from "../../model/target/contract.ts";
 import type { Micros } from "../../model/target/operation.ts";
 import { retrySignalOf, saysInProgress } from "../../model/target/retry-signal.ts";
-import { mayStoreErrors } from "../../operations/judge/evidence/excuses/errors.ts";
-import { retryAfterLoad, SAMPLE_MAX } from "../traffic/last-retries.ts";
+import { storesErrors } from "../../operations/judge/evidence/excuses/errors.ts";
+import { needsRetry, retryAfterLoad, SAMPLE_MAX } from "../traffic/last-retries.ts";
 import type { Transport } from "../traffic/transport.ts";
 import type { Books } from "./books.ts";
 import type { JourneyStep } from "./journey.ts";
@@ -61,33 +61,33 @@ export class OpenKeys {
   /** Retries some locked keys of each step until their lease must have ended, and notes those that stay locked. */
   async outwait(transport: Transport): Promise<void> {
     const { contract, patienceMs, now, stop } = this.#parts;
-    const locked = [...this.#open].filter((one) => this.#isLocked(one));
+    const locked = [...this.#open].filter((one) => needsRetry(contract, one.last.outcome) && !this.#isOfRoute(one));
     const sample = [...grouped(locked, ({ step }) => step).values()].flatMap((own) => own.slice(-SAMPLE_MAX));
     const wait = async (one: OpenKey): Promise<void> => {
       const send = async () => {
         // After its retention, a key rightly takes effect again.
         if (!isRetryInTime(contract, one.begunAt, now())) return null;
         await this.#send(one, transport);
-        return this.#isLocked(one) ? { outcome: one.last.outcome, completedAt: now() } : null;
+        return this.#isOfRoute(one) ? null : one.last.outcome;
       };
       const last = await retryAfterLoad({ contract, patienceMs, slowMs: null, now, signal: stop.signal, send });
-      if (last !== null && !isThrottled(last.outcome)) this.#evidence.note("locked", one.step, one.user, last.outcome);
+      if (last !== null) this.#evidence.note("locked", one.step, one.user, last);
     };
     await Promise.all(sample.map(wait));
     // If the sample's leases have ended, so have the others.
     if (sample.some((one) => !this.#open.has(one))) await this.retry(transport);
   }
 
-  /** Whether the key's last response tells a client to try again. */
-  #isLocked({ step, last }: OpenKey): boolean {
+  /** Whether the last response is a result of the route, although its status could mean that the key is locked. */
+  #isOfRoute({ step, last }: OpenKey): boolean {
     const { contract } = this.#parts;
     const [{ outcome, is }, status] = [last, statusOf(last)];
-    if (outcome.kind !== "responded") return outcome.kind === "indeterminate";
-    if (is === "recorded" || this.#evidence.isFirstRefusal(step, outcome)) return false;
-    if (saysInProgress(outcome)) return true;
-    if (status >= 500) return !mayStoreErrors(contract);
+    if (outcome.kind !== "responded") return false;
+    if (is === "recorded" || this.#evidence.isFirstRefusal(step, outcome)) return true;
+    if (saysInProgress(outcome)) return false;
+    if (status >= 500) return storesErrors(contract);
     // A service that refuses the repeat of a success may give that response for a finished key.
-    return status !== step.repeat?.status && retrySignalOf(contract, outcome) === "retry";
+    return status === step.repeat?.status || retrySignalOf(contract, outcome) !== "retry";
   }
 
   async #send(one: OpenKey, transport: Transport): Promise<void> {

@@ -8,7 +8,7 @@ import { grouped } from "../../core/grouped.ts";
 import { isListed, isPattern } from "../../model/run/writes.ts";
 import { acknowledgedEffectExists } from "../../operations/judge/invariants/acknowledged-effect-exists.ts";
 import { atMostOneEffect } from "../../operations/judge/invariants/at-most-one-effect.ts";
-import { type Findings, NO_FINDINGS, NO_REQUESTS } from "../judging/findings.ts";
+import { type Findings, NO_FINDINGS, NO_REQUESTS, together } from "../judging/findings.ts";
 import type { LoadViolation } from "../report/load-report.ts";
 import type { Books } from "./books.ts";
 import { isRead, type JourneyStep, routesOf } from "./journey.ts";
@@ -165,14 +165,10 @@ export async function verdictOf(ready: ReadyJourneys, ended: Ended): Promise<Ver
     watched: limits.watched,
   };
   return {
-    findings: withKeys(findings, await keyFindings(ready, ended.sightings ?? [])),
+    findings: together(findings, await keyFindings(ready, ended.sightings ?? [])),
     notes: excused("note"),
     details: limits.details,
   };
-}
-
-function withKeys(findings: Findings, { violations, gaps }: Findings): Findings {
-  return { ...findings, violations: [...findings.violations, ...violations], gaps: [...findings.gaps, ...gaps] };
 }
 
 /**

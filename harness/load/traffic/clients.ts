@@ -90,6 +90,11 @@ export class Clients {
     return this.#unresolved.abandonedAt;
   }
 
+  /** Says which locked keys the load could not judge. */
+  get lockGaps(): readonly string[] {
+    return this.#unresolved.gaps;
+  }
+
   /** The operations that wait for a response, for a job, or for their retry after the load. */
   get unfinished(): OperationSpan {
     return [...new Set([...this.#active, ...this.#unresolved.operations])]
@@ -153,9 +158,9 @@ export class Clients {
     if (kind === "plain") await followUps?.sendAgain();
   }
 
-  /** Keeps late requests within the step, because a closed-loop load waits for its clients after each step. */
+  /** Keeps late requests within the step, because a closed loop and a search wait for their clients after each step. */
   #lateMsMax({ step }: Operation): number {
-    if (step?.kind !== "warm-up" && step?.kind !== "with-keys") return LATE_MS_MAX;
+    if (step?.kind !== "warm-up" && step?.kind !== "with-keys" && step?.kind !== "search") return LATE_MS_MAX;
     return Math.max(0, Math.min(LATE_MS_MAX, (step.until - this.#parts.stage.now()) / 1000));
   }
 

@@ -1,7 +1,14 @@
 /** Retries a key after a load, while the service is idle, to see whether the key stays locked. */
 
-import { resolvesWithinMs } from "../../model/run/retry-policy.ts";
+import { counted } from "../../core/counted.ts";
+import { spanText } from "../../core/span-text.ts";
+import { isFinal, isThrottled, resolvesWithinMs } from "../../model/run/retry-policy.ts";
+import { isShed } from "../../model/run/shed-load.ts";
 import type { Contract } from "../../model/target/contract.ts";
+import { meantStatus } from "../../model/target/inner-error.ts";
+import type { Outcome } from "../../model/target/operation.ts";
+import { saysInProgress } from "../../model/target/retry-signal.ts";
+import { mayStoreErrors } from "../../operations/judge/evidence/excuses/errors.ts";
 import { askUntilFinal, type RetryingClient } from "../../operations/run/sending/retrying-client.ts";
 
 /** The keys to retry for each kind of last response, or for each route. */
@@ -19,7 +26,10 @@ export interface LockLimit {
   readonly is: "promised" | "assumed" | "beyond";
 }
 
-type Client = Pick<RetryingClient, "contract" | "slowMs" | "patienceMs" | "now" | "signal" | "send">;
+interface Client extends Pick<RetryingClient, "contract" | "slowMs" | "patienceMs" | "now" | "signal"> {
+  /** Sends the key again. Resolves to null if it was not sent, or if the caller knows that the response is final. */
+  readonly send: () => Promise<Outcome | null>;
+}
 
 export function lockLimitOf({ leaseMs }: Contract, patienceMs?: number, slowMs: number | null = null): LockLimit {
   const ms = leaseMs === "undocumented" ? patienceMs : resolvesWithinMs(leaseMs, slowMs);
@@ -27,14 +37,43 @@ export function lockLimitOf({ leaseMs }: Contract, patienceMs?: number, slowMs: 
   return ms > WAIT_MS_MAX && patienceMs === undefined ? { ms: GLANCE_MS, is: "beyond" } : { ms, is: "promised" };
 }
 
-/** Resolves to the last try if the key never got a final response, and else to null. */
-export function retryAfterLoad(client: Client): ReturnType<typeof askUntilFinal> {
-  const { ms } = lockLimitOf(client.contract, client.patienceMs, client.slowMs);
-  const from = client.now();
-  return askUntilFinal({
+/** Whether a client must try again. A server error ends its tries if the contract lets the service store one. */
+export function needsRetry(contract: Contract, outcome: Outcome): boolean {
+  if (outcome.kind !== "responded") return outcome.reason !== "aborted";
+  if (meantStatus(outcome) < 500) return !isFinal(contract, outcome);
+  return isShed(outcome) || saysInProgress(outcome) || !mayStoreErrors(contract);
+}
+
+/** Resolves to the last outcome if the key stayed locked, and else to null. */
+export async function retryAfterLoad(client: Client): Promise<Outcome | null> {
+  const { contract, now } = client;
+  const { ms } = lockLimitOf(contract, client.patienceMs, client.slowMs);
+  const from = now();
+  const last = await askUntilFinal({
     ...client,
     patienceMs: ms,
     limitMs: ms,
-    pauseMs: () => (PAUSE_SHARE * (client.now() - from)) / 1000,
+    pauseMs: () => (PAUSE_SHARE * (now() - from)) / 1000,
+    send: async () => {
+      const outcome = await client.send();
+      return outcome !== null && needsRetry(contract, outcome) ? { outcome, completedAt: now() } : null;
+    },
   });
+  // A rate limit or a refused connection says nothing about the key.
+  return last === null || isThrottled(last.outcome) || last.outcome.kind === "refused" ? null : last.outcome;
+}
+
+export function stuckText({ ms }: LockLimit, keys: number): string {
+  return `${counted(keys, "sampled key")} stayed stuck for ${spanText(ms)} of retries`;
+}
+
+/** Why the load cannot judge its locked keys. Empty if it has none, or if they outlasted a promise and so fail. */
+export function lockGaps(limit: LockLimit, routes: string, keys: number): readonly string[] {
+  if (keys === 0 || limit.is === "promised") return [];
+  const advice = {
+    assumed: "If your lease is longer, set `contract.leaseMs`. If a key must be free by then, set `patienceMs`",
+    beyond:
+      "The target file allows a longer lock than a load can wait for. Start the service with a lease of at most a minute, and write that in `contract.leaseMs`",
+  };
+  return [`at ${routes}, ${stuckText(limit, keys)}. ${advice[limit.is]}`];
 }

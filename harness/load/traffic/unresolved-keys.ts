@@ -4,8 +4,7 @@
  */
 
 import { contractOf } from "../../model/target/target.ts";
-import { mayStoreErrors } from "../../operations/judge/evidence/excuses/errors.ts";
-import { retryAfterLoad, SAMPLE_MAX } from "./last-retries.ts";
+import { type LockLimit, lockGaps, lockLimitOf, retryAfterLoad, SAMPLE_MAX } from "./last-retries.ts";
 import type { Operation, TrafficParts } from "./operation.ts";
 import type { RequestResult } from "./request-result.ts";
 import type { Transport } from "./transport.ts";
@@ -16,6 +15,8 @@ export class UnresolvedKeys {
   readonly #parts: TrafficParts;
   readonly #isRemembered: IsRemembered;
   readonly #samples = new Map<RequestResult, Set<Operation>>();
+  /** The keys that stayed locked, but may be locked for longer than a load can wait. The history cannot show that. */
+  readonly #unjudged: { readonly name: string; readonly limit: LockLimit }[] = [];
 
   /** The start time of the first operation that never succeeded. */
   abandonedAt = Infinity;
@@ -44,6 +45,12 @@ export class UnresolvedKeys {
     return new Set([...this.#samples.values()].flatMap((sample) => [...sample]));
   }
 
+  get gaps(): readonly string[] {
+    const [first] = this.#unjudged;
+    const names = [...new Set(this.#unjudged.map(({ name }) => name))].join(" and ");
+    return first === undefined ? [] : lockGaps(first.limit, names, this.#unjudged.length);
+  }
+
   /** Retries the sampled operations until they get a final response. Call this when the service is idle. */
   async retry(transport: Transport, signal: AbortSignal): Promise<void> {
     const retries = [...this.operations].map(async (operation) => {
@@ -59,24 +66,19 @@ export class UnresolvedKeys {
     if (!hasSucceeded) this.abandonedAt = Math.min(this.abandonedAt, begunAt);
   }
 
-  #retryOne(operation: Operation, transport: Transport, signal: AbortSignal): Promise<unknown> {
+  async #retryOne(operation: Operation, transport: Transport, signal: AbortSignal): Promise<void> {
     const { target, now } = this.#parts.stage;
-    const { file } = target;
-    const contract = contractOf(target, operation.mixed.name);
+    const { name } = operation.mixed;
+    const { operations, patienceMs } = target.file;
+    const [contract, slowMs] = [contractOf(target, name), operations[name]?.slow?.ms ?? null];
     operation.step = null;
-    return retryAfterLoad({
-      contract,
-      slowMs: file.operations[operation.mixed.name]?.slow?.ms ?? null,
-      patienceMs: file.patienceMs,
-      now,
-      signal,
-      send: async () => {
-        if (operation.hasSucceeded || !this.#isRemembered(operation)) return null;
-        const { outcome, result } = await operation.send(transport, "patient");
-        if (result === "aborted") return null;
-        // Stops retrying if the contract lets the service store this error as the response for the key.
-        return result === "failed" && mayStoreErrors(contract) ? null : { outcome, completedAt: now() };
-      },
-    });
+    const send = async () => {
+      if (operation.hasSucceeded || !this.#isRemembered(operation)) return null;
+      const { outcome, result } = await operation.send(transport, "patient");
+      return result === "aborted" ? null : outcome;
+    };
+    const locked = await retryAfterLoad({ contract, slowMs, patienceMs, now, signal, send });
+    const limit = lockLimitOf(contract, patienceMs, slowMs);
+    if (locked !== null && limit.is === "beyond") this.#unjudged.push({ name, limit });
   }
 }
