@@ -119,11 +119,21 @@ export function scriptLines({ id, script }: ReportedViolation, page = ""): reado
   return [["script", [...words, ...(script.flags ?? [])].join(" ")]];
 }
 
+/** The repairs that the reference's key layer has built in. */
+const OF_KEY_LAYER = ["recognise-retries", "atomic-claim", "commit-key-with-effect", "expire-claims", "share-keys"];
+
+/** Points to the key layer that a user can copy. Empty for a repair of something else. */
+export function exampleTexts({ id }: { readonly id: string }): readonly string[] {
+  const folder = "node_modules/idemproof/targets/reference/idempotency";
+  return OF_KEY_LAYER.includes(id) ? [`For Fastify and PostgreSQL, you can copy the key layer in ${folder}`] : [];
+}
+
 export function adviceLines({ advice, repair }: ReportedViolation): readonly Line[] {
   if (advice === undefined) return repair === undefined ? [] : [["repair", repair]];
   return [
     ["repair", advice.title],
     ...(advice.steps?.map((step, at): Line => [`step ${at + 1}`, step]) ?? [["how", advice.text] as const]),
+    ...exampleTexts(advice).map((text): Line => ["example", text]),
     ...advice.facts.map((fact): Line => ["evidence", fact]),
   ];
 }
@@ -132,5 +142,6 @@ export function adviceLines({ advice, repair }: ReportedViolation): readonly Lin
 export function shortAdviceLines(violation: ReportedViolation): readonly Line[] {
   if (violation.advice === undefined) return adviceLines(violation);
   const { title, text, steps } = violation.advice;
-  return [["repair", `${capitalized(title)}. ${steps ? `${steps[0]} The rest is in report.html.` : text}`]];
+  const how = steps ? `${steps[0]} The rest is in report.html.` : text;
+  return [["repair", [`${capitalized(title)}.`, how, ...exampleTexts(violation.advice)].join(" ")]];
 }
