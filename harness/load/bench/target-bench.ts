@@ -186,8 +186,9 @@ export class TargetBench implements Subject, AsyncDisposable {
   /** Measures the storage in the places of the key, unless `records` has shown it. Call it after the load. */
   async measureFoundRecords(): Promise<void> {
     const isKnown = "figures" in this.storage || "query" in recordQueryOf(this.stage);
-    if (!isKnown && this.#places.length > 0)
-      this.storage = await keyStorageOf(this.stage, this.#places, this.#bodyBytes);
+    if (isKnown) return;
+    const found = await keyStorageOf(this.stage, this.#places, this.#bodyBytes);
+    if ("figures" in found || this.#places.length > 0) this.storage = found;
   }
 
   async measureCleanup(load: Load, { expired, timeoutMs, signal, progress }: BenchOptions): Promise<void> {

@@ -8,8 +8,9 @@ import type { SqlAccess, Store } from "./store.ts";
 
 export { openFileLog } from "./files/open-log.ts";
 export { keepsBooksOfQueue, namesQueue, polledListOf } from "./redis/queue-keys.ts";
-export { sqliteLogs } from "./sqlite/file-logs.ts";
+export { sqliteFilesOf, sqliteLogs } from "./sqlite/file-logs.ts";
 export { sqliteControls, sqliteControlsBelow } from "./sqlite/refused-writes.ts";
+export { sqliteSizes } from "./sqlite/table-sizes.ts";
 
 /**
  * The order matters: network faults and benchmark costs apply only to the first store in this list that supports them.

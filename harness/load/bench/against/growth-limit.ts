@@ -19,6 +19,8 @@ export interface GrowthLimits {
   readonly all: readonly GrowthLimit[];
   /** True if the user limits the statements and not the round trips. Each added statement may then add a round trip. */
   readonly tripsFollowStatements: boolean;
+  /** True if the user limits only the latency. Counts that cannot be seen then do not prevent a pass. */
+  readonly isOfLatency: boolean;
 }
 
 const DEFAULTS = ["p50 <= base + 10%", "statements <= base", "round-trips <= base", "commits <= base"];
@@ -37,7 +39,8 @@ export function limitsOf(texts: readonly string[], hasBase: boolean): { fixed: T
   const isGiven = (figure: string): boolean => [...own, ...added].some((one) => one.figure === figure);
   const defaults = DEFAULTS.map(growthLimitOf).filter(({ figure }) => !isGiven(figure));
   const tripsFollowStatements = isGiven("statements") && !isGiven("round-trips");
-  return { fixed, growth: { all: [...own, ...defaults], tripsFollowStatements } };
+  const isOfLatency = isGiven("p50") && !COUNTS.some(isGiven);
+  return { fixed, growth: { all: [...own, ...defaults], tripsFollowStatements, isOfLatency } };
 }
 
 function growthLimitOf(text: string): GrowthLimit {

@@ -143,13 +143,22 @@ test("a limit of growth needs a base", () => {
   expect(() => limitsOf(["commits <= base"], false)).toThrow("add --against");
 });
 
-test("counts that neither side shows are a note, and those of only one side are not decided", () => {
+test("counts that one side or both do not show are not decided, unless only the latency is limited", () => {
   const sides = sidesOf([{}, {}], "idle", 1, 100);
   const blind = sides.map((one) => ({
     ...one,
     exactCosts: { costs: new Map(), note: null },
     priced: { reason: "why" },
   }));
-  expect(judged(blind).notes).toEqual(["statements, round-trips, commits were not compared: why"]);
+  expect(judged(blind).results.map(({ result }) => result)).toEqual(["met", "unknown"]);
+  expect(judged(blind, ["p50 <= base + 10%"]).notes).toEqual([
+    "statements, round-trips, commits were not compared: why",
+  ]);
   expect(judged([...sides.slice(0, 1), ...blind]).results.at(-1)?.result).toBe("unknown");
+});
+
+test("a key whose statements the proxy cannot see, as in SQLite, does not cost the same as on the base", () => {
+  const hidden: Service = { statements: [0, 0, 0], keyCommits: 0 };
+  const sides = sidesOf([hidden, hidden], "idle", 1, 400).map((one) => ({ ...one, priced: { reason: "why" } }));
+  expect(judged(sides).results).toMatchObject([{ result: "met" }, { text: "statements <= base", result: "unknown" }]);
 });

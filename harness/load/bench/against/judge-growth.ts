@@ -21,10 +21,12 @@ export interface Pair {
 
 type Judged = Pick<ThresholdResult, "result" | "reason">;
 
-/** Leaves out a default limit for a count that neither side shows, and says so in `notes`. */
-export function judgeGrowth({ all, tripsFollowStatements }: GrowthLimits, pair: Pair) {
+/** A count that neither side shows is not decided. If the user limits only the latency, it is a note. */
+export function judgeGrowth({ all, tripsFollowStatements, isOfLatency }: GrowthLimits, pair: Pair) {
   const statements = countGrowthOf("statements", pair.branch, pair.base);
   const addedStatements = Math.max(0, statements ? statements.now - statements.before + statements.unclear : 0);
+  // The proxy sees no statement of a key that lives in SQLite, in a file, or in memory. That does not make it free.
+  const isHidden = "reason" in pair.branch.priced && statements?.now === 0;
   const uncounted: Count[] = [];
   const results = all.flatMap((limit) => {
     const { figure } = limit;
@@ -32,14 +34,18 @@ export function judgeGrowth({ all, tripsFollowStatements }: GrowthLimits, pair: 
     const addend = figure === "round-trips" && tripsFollowStatements ? addedStatements : limit.addend;
     const text = addend === limit.addend ? limit.text : `${limit.text} + ${addend}`;
     const judged = judgeCount(figure, { ...limit, addend }, pair);
-    if (judged !== undefined) return { text, ...judged };
-    if (isCounted(pair.branch) || isCounted(pair.base))
+    if (judged !== undefined && !(isHidden && judged.result === "met")) return { text, ...judged };
+    if (judged === undefined && (isCounted(pair.branch) || isCounted(pair.base)))
       return { text, result: "unknown" as const, reason: `the ${figure} of only one side were counted` };
     uncounted.push(figure);
     return [];
   });
   const why = "reason" in pair.branch.priced ? `: ${pair.branch.priced.reason}` : "";
-  return { results, notes: uncounted.length === 0 ? [] : [`${uncounted.join(", ")} were not compared${why}`] };
+  if (uncounted.length === 0) return { results, notes: [] };
+  const found = `${uncounted.join(", ")} were not compared${why}`;
+  if (isOfLatency) return { results, notes: [found] };
+  const reason = `${found}. To compare only the latency, add --threshold 'p50 <= base + 10%'`;
+  return { results: [...results, { text: `${uncounted[0]} <= base`, result: "unknown" as const, reason }], notes: [] };
 }
 
 function judgeCount(count: Count, { addend, isInclusive }: GrowthLimit, { branch, base }: Pair): Judged | undefined {

@@ -21,16 +21,26 @@ interface Search extends FileContext {
 /** Only files with these extensions are checked in a project, because it has too many files to open them all. */
 const USUAL_NAME = /\.(db|sqlite)3?$/i;
 
+/** The files that `places` names, those in the scratch folder, and those in the project's copy. */
+export async function sqliteFilesOf(places: readonly string[], search: Search) {
+  const { scratch } = search.names;
+  const { folder, searches } = search;
+  const real = (paths: readonly string[]) => Promise.all(paths.map((path) => realpath(path).catch(() => path)));
+  const urls = places.filter((place) => place.startsWith(SQLITE_PREFIX));
+  return {
+    named: new Set(await real(urls.map((url) => pathOf(url, search)))),
+    found: await real(scratch !== undefined && searches ? await sqliteFilesBelow(scratch) : []),
+    inCopy: folder?.copy && searches ? await sqliteFilesBelow(folder.path, USUAL_NAME) : [],
+  };
+}
+
 /** `places` may contain URLs of any store. Each result is a log, or the reason why the file has none. */
 export async function sqliteLogs(
   places: readonly string[],
   search: Search,
 ): Promise<Record<"named" | "found", readonly Promise<ChangeLog | string>[]>> {
   const { scratch } = search.names;
-  const real = (paths: readonly string[]) => Promise.all(paths.map((path) => realpath(path).catch(() => path)));
-  const urls = places.filter((place) => place.startsWith(SQLITE_PREFIX));
-  const named = new Set(await real(urls.map((url) => pathOf(url, search))));
-  const found = await real(scratch !== undefined && search.searches ? await sqliteFilesBelow(scratch) : []);
+  const { named, found, inCopy } = await sqliteFilesOf(places, search);
   const open = async (path: string): Promise<ChangeLog | string> => {
     const isOwn = scratch !== undefined && (await isInside(scratch, path));
     const options = {
@@ -41,8 +51,6 @@ export async function sqliteLogs(
     };
     return (await import("./change-log.ts")).openChangeLog(path, options);
   };
-  const { folder } = search;
-  const inCopy = folder?.copy && search.searches ? await sqliteFilesBelow(folder.path, USUAL_NAME) : [];
   // If the service has another database, a SQLite file in the project is usually a fixture or a leftover.
   const hasOthers = search.hasSqlServer === true || named.size + found.length > 0;
   const ofCopy = inCopy
