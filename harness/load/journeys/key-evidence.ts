@@ -15,11 +15,12 @@ const REFUSALS_MAX = 100;
 /**
  * - `twice`: two responses to one key named different objects.
  * - `retried`: a key succeeded after a request that may have taken effect.
+ * - `repeated`: a key succeeded twice.
  * - `foreign`: a user got the response of another user.
  * - `replayed`: a changed payload got the success of the first payload.
  * - `locked`: a key had no final response after the load.
  */
-export type Sign = "twice" | "retried" | "foreign" | "replayed" | "locked";
+export type Sign = "twice" | "retried" | "repeated" | "foreign" | "replayed" | "locked";
 
 /** All sightings of one sign at one step, with the first as the example. */
 export interface Sighting {
@@ -45,6 +46,7 @@ export class KeyEvidence {
 
   /** `first` is the earlier success of this user's request, if there is one. `field` was changed since then. */
   noteSuccess(step: JourneyStep, user: User, { outcome }: Answer, first?: Answer, field?: string): void {
+    if (first && step.hasKey) this.note("repeated", step, user, outcome);
     if (!step.hasOwnIds || !step.hasKey || outcome.kind !== "responded") return;
     if (first && !haveSameIds(step, outcome, first.outcome)) this.note("twice", step, user, outcome, field);
     const [text, key] = [`${step.route} ${outcome.body.text.slice(0, COMPARED_CHARACTERS)}`, user.keyOf(step)];

@@ -3,7 +3,7 @@
 import { shellWord } from "../../core/shell-word.ts";
 import { redacted } from "../../model/target/secrets.ts";
 import { type JourneyStep, routesOf } from "./journey.ts";
-import type { Sighting } from "./key-evidence.ts";
+import type { Sighting, Sign } from "./key-evidence.ts";
 import type { ReadyJourneys } from "./ready-journeys.ts";
 import type { SumFinding } from "./sum-findings.ts";
 
@@ -25,7 +25,8 @@ export function causeOf(
   const hasNewKeys = found.every(
     ({ site, harm }) => site.kind === "calls" && harm === "twice" && !reader.keyless.has(site.name),
   );
-  const example = twice[0] ?? sightings.find(({ sign, step }) => sign === "retried" && routes.includes(step.route));
+  const seen = (wanted: Sign) => sightings.find(({ sign, step }) => sign === wanted && routes.includes(step.route));
+  const example = twice[0] ?? seen("retried") ?? seen("repeated");
   const key = example ? redacted(example.key, stage.secrets) : null;
   const flag = routes.length === 1 ? `, and add --route ${shellWord(routes.join())}` : "";
   const sentences = [
@@ -35,6 +36,7 @@ export function causeOf(
     example?.sign === "twice" &&
       `The key ${key} got two different results${example.field ? `, one with another ${example.field}` : ""}`,
     example?.sign === "retried" && `One suspect is the key ${key}, which was retried after an error`,
+    example?.sign === "repeated" && `One suspect is the key ${key}, which was sent twice`,
     hasNewKeys && "Each executed call had another key, so the service repeats a call with a new key",
     `To find the steps and a repair, give the same target to \`idemproof run\`${flag}`,
   ];

@@ -81,9 +81,11 @@ export function combinedViolations(all: readonly LoadViolation[]): LoadViolation
   for (const one of all.toSorted((a, b) => rankOf(a) - rankOf(b) || a.atMs - b.atMs)) {
     const name = `${one.invariant} ${one.rule}`;
     const first = byInvariant.get(name) ?? { ...one, count: 0 };
+    const operations = [...new Set([...(first.operations ?? []), ...(one.operations ?? [])])];
     // A rule's counts are not added up, because shards that share a database each find all its rows.
     byInvariant.set(name, {
       ...first,
+      ...(operations.length > 0 && { operations }),
       count: one.rule === undefined ? first.count + one.count : Math.max(first.count, one.count),
     });
   }

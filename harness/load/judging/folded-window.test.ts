@@ -15,10 +15,12 @@ import { invariants } from "../../operations/judge/invariants/list.ts";
 import { judgeQuietly } from "../../operations/judge/judge.ts";
 import { AttemptBuilder } from "../../operations/run/sending/attempt-builder.ts";
 import { SentNames } from "../../operations/run/sending/sent-names.ts";
+import { hitTexts } from "../report/load-texts.ts";
 import { completedLine, invokedLine } from "../traffic/attempt-lines.ts";
 import { namesOf, windowPrefix } from "../traffic/markers.ts";
 import { PlainLines } from "../traffic/plain-lines.ts";
 import { RequestTemplate } from "../traffic/request-template.ts";
+import { combinedViolations } from "./findings.ts";
 import { foldedWindow } from "./folded-window.ts";
 import { verdictOf, verdictOfWindow } from "./window-verdict.ts";
 
@@ -88,6 +90,18 @@ describe("a folded window", () => {
   ])("fails if one operation %s", async (defect, hasEffects, invariant) => {
     const { verdict } = await judgedBothWays((one) => (one === VICTIM ? DEFECTS[defect] : correct)(one), hasEffects);
     expect(verdict.violations.map((one) => one.invariant)).toContain(invariant);
+  });
+
+  test("that fails names each operation that was hit in any window, and one key", async () => {
+    const { verdict } = await judgedBothWays(
+      (one) => (one === VICTIM ? DEFECTS["has two effects"] : correct)(one),
+      true,
+    );
+    const here = verdict.violations.slice(0, 1);
+    const all = combinedViolations([...here, ...here.map((one) => ({ ...one, operations: ["refund"] }))]);
+    expect(all.flatMap(hitTexts)).toEqual([
+      expect.stringMatching(/^in [\w-]+ and refund, for example with the key [\da-f-]{36}$/),
+    ]);
   });
 
   test("learns from the same first keys which field names a result, so a late second id still fails", async () => {

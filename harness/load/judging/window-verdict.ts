@@ -118,6 +118,7 @@ function reported({ invariant, verdict, history }: Check, path: string, subjectO
   const { kind, harm, message, expected, actual, key } = first;
   const attempts = first.attempts.slice(0, ATTEMPTS_LISTED_MAX).flatMap((id) => byId.get(id) ?? []);
   const isKeyless = attempts.some(({ attempt }) => history.run.endpoints[attempt.endpoint]?.keylessContract);
+  const hit = verdict.violations.flatMap((one) => one.attempts.flatMap((id) => byId.get(id)?.attempt.endpoint ?? []));
   const violation: LoadViolation = {
     invariant: invariant.id,
     statement: (isKeyless && harm === "twice" ? oncePerObject : invariant).statement,
@@ -129,6 +130,7 @@ function reported({ invariant, verdict, history }: Check, path: string, subjectO
     expected,
     actual,
     key,
+    operations: [...new Set(hit)],
     attempts: attempts.map(({ attempt, invokedAt, completedAt, outcome }) => ({
       id: attempt.id,
       replica: attempt.replica,

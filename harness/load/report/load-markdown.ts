@@ -10,7 +10,7 @@ import { baselineTitle, changeTable, warningLines } from "./baseline-lines.ts";
 import { answerOf } from "./load-answer.ts";
 import { disruptionText, operationTable, passingShard, stepTable, summaryText } from "./load-lines.ts";
 import type { LoadReport } from "./load-report.ts";
-import { detailsOf } from "./load-texts.ts";
+import { detailsOf, hitTexts } from "./load-texts.ts";
 import { doubtLines, watchedLines } from "./load-watched.ts";
 import { countText } from "./load-words.ts";
 
@@ -25,7 +25,11 @@ export function loadMarkdown(given: LoadReport): string {
     paragraph(answerOf(report).map(cell)),
     list(watchedLines(report)),
     proofMarkdown(proofBlocks(report.proof ?? [])),
-    list(report.violations.map(({ invariant, count, message }) => `${invariant} (${countText(count)}): ${message}`)),
+    list(
+      report.violations.map(
+        (one) => `${one.invariant} (${countText(one.count)}): ${[one.message, ...hitTexts(one)].join("; ")}`,
+      ),
+    ),
     list(report.reasons.slice(report.violations.length)),
     table(stepTable(report)),
     table(operationTable(report).map((row) => row.map((text, column) => (column === 0 ? cell(text) : text)))),

@@ -132,6 +132,8 @@ const violation = z.strictObject({
   expected: z.string(),
   actual: z.string(),
   key: z.string().nullable(),
+  /** All operations that the violations hit. Absent if the message names the routes, or if they were not recorded. */
+  operations: z.array(z.string()).optional(),
   attempts: z.array(
     z.strictObject({
       id: z.string(),

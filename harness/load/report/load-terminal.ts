@@ -12,7 +12,7 @@ import { answerOf } from "./load-answer.ts";
 import { disruptionText, operationTable, passingShard, stepTable, summaryText } from "./load-lines.ts";
 import type { LoadReport, LoadViolation } from "./load-report.ts";
 import { isOfSums } from "./load-steps.ts";
-import { detailsOf } from "./load-texts.ts";
+import { detailsOf, hitTexts } from "./load-texts.ts";
 import { doubtLines, watchedLines } from "./load-watched.ts";
 import { countText, thresholdText } from "./load-words.ts";
 
@@ -100,6 +100,7 @@ function violationLines(
   return [
     `${mark("fail", colors)} ${statement} (${invariant}): violated ${count === 1 ? "once" : `${countText(count)} times`}`,
     `  ${isOfSums(violation, report) ? "after the load" : `at ${(atMs / 1000).toFixed(1)} s`}: ${message}`,
+    ...hitTexts(violation).map((text) => `  ${text}`),
     ...(evidence === null ? [] : [`  evidence: ${pathOf(evidence)}`]),
   ];
 }

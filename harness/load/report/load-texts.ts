@@ -66,3 +66,9 @@ export function modeText({ load: { mode, connections } }: LoadReport): string {
       return `closed loop with ${connections} ${connections === 1 ? "connection" : "connections"}`;
   }
 }
+
+/** Names the operations that a violation hit, and one key. Empty if its message does that. */
+export function hitTexts({ operations = [], key }: LoadReport["violations"][number]): readonly string[] {
+  if (operations.length === 0) return [];
+  return [`in ${operations.join(" and ")}${key === null ? "" : `, for example with the key ${key}`}`];
+}

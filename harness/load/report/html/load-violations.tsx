@@ -65,6 +65,7 @@ function Violation({ violation, number, hasTime }: ViolationProps): VNode {
           Expected: expected,
           Found: <span class="harm">{actual}</span>,
           Details: message,
+          Operations: violation.operations?.join(", ") ?? false,
           Key: key !== null && <code>{key}</code>,
           Report: page !== null && <a href={hrefOf(page)}>Open the full report of these requests</a>,
           History:
