@@ -169,6 +169,10 @@ export interface LoadOptions extends Omit<ExploreOptions, "budgetMs">, Pick<RunO
    * target.
    */
   readonly operation?: string | undefined;
+  /** Plays the journey only up to this route, such as `"POST /orders"`. */
+  readonly route?: string | undefined;
+  /** Limits the search for the highest rate. A search that needs longer is inconclusive. */
+  readonly budgetMs?: number | undefined;
   /** How long a client waits before it retries. Default: 2 s. */
   readonly timeoutMs?: number | undefined;
   /** How far behind schedule the load generator may start operations, at p99. Default: 100 ms. */

@@ -16,8 +16,8 @@ export interface LoadStage {
 
 export type Shape =
   | { readonly mode: "rate" | "stages"; readonly stages: readonly LoadStage[] }
-  /** `durationMs`: for how long the service must hold the rate that the search found. */
-  | { readonly mode: "search"; readonly durationMs: number }
+  /** `durationMs`: for how long the service must hold the rate that the search found. `budgetMs` limits the search. */
+  | { readonly mode: "search"; readonly durationMs: number; readonly budgetMs?: number | undefined }
   | { readonly mode: "connections"; readonly connections: number; readonly durationMs: number };
 
 export type Mix = LoadReport["load"]["mix"];
@@ -27,6 +27,8 @@ export interface LoadPlan {
   readonly pace: Pace;
   readonly mix: Mix;
   readonly seed: number;
+  /** The value of `--route`: users play their journey only up to this route. */
+  readonly route?: string | undefined;
   readonly timeoutMs: number;
   readonly lateMicrosMax: number;
   readonly thresholds: readonly LoadThreshold[];

@@ -189,7 +189,7 @@ async function lastFindings(
 
 async function sendTraffic(load: PacedLoad, usualMs: number, progress: Progress): Promise<void> {
   const { shape, startAt } = load.plan;
-  if (shape.mode === "search") return runSearch(load, shape.durationMs, usualMs);
+  if (shape.mode === "search") return runSearch(load, shape, usualMs);
   // Imports the closed loop only if it is needed, because its dependency autocannon is slow to load.
   const closed = shape.mode === "connections" ? await import("./shapes/closed-loop.ts") : null;
   if (startAt !== null) progress.step(`waiting until ${new Date(startAt).toISOString()}`);

@@ -87,7 +87,7 @@ export function measuredLoad(
         ...questionGaps(ready, findings),
         ...effectGaps(load, ready, findings, watched),
         ...(hasGroundTruth || facts.needsEffects ? [] : blindSpots(load, findings)),
-        ...faultGaps(load, end),
+        ...trafficGaps(load, end),
         ...(remote?.gaps(plan) ?? []),
       ],
     },
@@ -98,7 +98,10 @@ export function measuredLoad(
   };
 }
 
-export function faultGaps({ faults, disruptions }: PacedLoad, { ending }: LoadEnd): readonly string[] {
+/** Says which part of the planned traffic and faults did not happen. */
+export function trafficGaps({ faults, disruptions, meter }: PacedLoad, { ending }: LoadEnd): readonly string[] {
+  if (meter.isOverBudget)
+    return ["--budget ended the search, so the service may hold another rate, and got no overload"];
   const hasNoFault = faults.length > 0 && disruptions.every(({ id }) => id === "overload");
   return hasNoFault && ending === "done" ? ["no fault was injected: run the load for longer"] : [];
 }

@@ -43,6 +43,8 @@ const RULES: Record<keyof LoadOptions, Rule> = {
   ),
   pace: ruleOf(PACES.join(" or "), z.enum(PACES)),
   operation: { expected: 'the name of an operation, or a mix such as "order=70,capture=30"', accepts: isText },
+  route: { expected: 'a route such as "POST /orders"', accepts: isText },
+  budgetMs: wholeNumber(1_000, LOAD_MS_MAX),
   latenessMs: RUN_RULES.timeoutMs,
   startAt: ruleOf("a Date, or milliseconds since 1970", z.union([z.date(), z.int().min(1e12).max(1e13)])),
   metricsPort: wholeNumber(1, 65_535),

@@ -19,6 +19,8 @@ export interface LoadChoices extends EnvironmentChoices, ShardChoices {
   readonly pace?: Pace;
   readonly mix?: Partial<Mix>;
   readonly operation?: string;
+  readonly route?: string;
+  readonly budgetMs?: number;
   readonly thresholds?: readonly string[];
   /** The path of an earlier load.json. */
   readonly baseline?: string;
@@ -66,6 +68,7 @@ export function planOf(choices: LoadChoices): LoadPlan {
     shape,
     pace: choices.pace ?? "constant",
     mix,
+    route: choices.route,
     seed: choices.seed ?? (shard !== undefined && startAt !== undefined ? startAt % SEED_MAX : randomInt(SEED_MAX)),
     timeoutMs: choices.timeoutMs ?? DEFAULTS.timeoutMs,
     lateMicrosMax: (choices.latenessMs ?? DEFAULTS.latenessMs) * 1000,
@@ -91,8 +94,9 @@ function hasFaults({ faults }: LoadChoices): boolean {
 }
 
 function shapeOf(choices: LoadChoices): Shape {
-  const { rate, stages, connections, durationMs } = choices;
-  const given = Object.entries({ rate, stages, connections }).flatMap(([name, value]) => (value ? `--${name}` : []));
+  const { rate, stages, connections, durationMs, budgetMs } = choices;
+  const shapes = { rate, stages, connections, budget: budgetMs };
+  const given = Object.entries(shapes).flatMap(([name, value]) => (value ? `--${name}` : []));
   if (given.length > 1) throw new Failure("usage", `found ${given.join(" and ")}, expected only one of them`);
   if (stages !== undefined) {
     if (durationMs === undefined) return { mode: "stages", stages: checkedStages(stages) };
@@ -109,7 +113,7 @@ function shapeOf(choices: LoadChoices): Shape {
       durationMs: durationMs ?? (hasFaults(choices) ? usual.faults : usual.connections),
     };
   }
-  if (rate === undefined) return { mode: "search", durationMs: durationMs ?? usual.search };
+  if (rate === undefined) return { mode: "search", durationMs: durationMs ?? usual.search, budgetMs };
   return {
     mode: "rate",
     stages: [{ rate, durationMs: durationMs ?? (hasFaults(choices) ? usual.faults : usual.rate) }],
@@ -171,6 +175,8 @@ export function flagsOf(choices: LoadChoices): Readonly<Record<string, readonly 
         .map(([name, share]) => `${name}=${share}`)
         .join(","),
     "--operation": operation,
+    "--route": choices.route,
+    "--budget": choices.budgetMs && seconds(choices.budgetMs),
     "--threshold": thresholds,
     "--fault": typeof faults === "object" ? faults : undefined,
     "--timeout": timeoutMs && `${timeoutMs}ms`,

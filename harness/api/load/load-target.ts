@@ -118,7 +118,10 @@ async function runnerOf(
   const played = parts.find(({ file }) => file.journeys);
   const names = Object.keys(played?.file.journeys ?? {});
   const isOperation = (name: string): boolean => parts.some(({ file }) => Object.hasOwn(file.operations, name));
-  if (first !== undefined && !names.some((name) => weights?.has(name) && !isOperation(name))) {
+  if (plan.route !== undefined && played === undefined)
+    throw new Failure("usage", "--route: found no journey in the target file. Choose an operation with --operation");
+  const isJourney = plan.route !== undefined || names.some((name) => weights?.has(name) && !isOperation(name));
+  if (first !== undefined && !isJourney) {
     const mix = operationMixOf([first, ...others], weights, whyNoGroups(plan));
     checkTarget(mix, plan);
     const notes = names.map((name) => `the journey ${name} was not played. --operation ${name} plays it`);

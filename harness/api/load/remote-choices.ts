@@ -50,6 +50,8 @@ export function costOfLoad(plan: LoadPlan): TrafficCost {
  */
 function withShape(given: LoadChoices, limit: Rate | undefined, affordable: number): LoadChoices {
   const { durationMs, ...others } = given;
+  if (given.budgetMs !== undefined && (limit !== undefined || affordable < Infinity))
+    throw new Failure("usage", "--budget: with --rate-limit or --max-objects, a load has no search. Use --duration");
   if (limit !== undefined) return { ...others, stages: aroundLimit(limit, affordable, durationMs) };
   if (affordable === Infinity) return given;
   const ms = durationMs ?? DURATION_MS;

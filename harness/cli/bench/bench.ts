@@ -29,7 +29,7 @@ import type { BenchOptions } from "../../load/bench/bench-options.ts";
 import { benchMarkdown } from "../../load/bench/report/bench-markdown.ts";
 import type { BenchReport } from "../../load/bench/report/bench-report.ts";
 import { benchWithoutPass } from "../../load/bench/report/without-pass.ts";
-import { NoKeyedRoute } from "../../load/bench/routes/chosen-steps.ts";
+import { NoKeyedRoute } from "../../load/journeys/chosen-steps.ts";
 import type { Target } from "../../model/target/target.ts";
 import { invariants } from "../../operations/judge/invariants/list.ts";
 import { writeJobSummary } from "../output/job-summary.ts";

@@ -92,7 +92,18 @@ export const HELP_LAYOUTS: Readonly<Record<string, HelpLayout>> = {
   load: {
     groups: {
       [EVERYDAY]: ["--rate", "--duration", "--threshold", "--faults", "--operation", "--verbose"],
-      Traffic: ["--stages", "--connections", "--mix", "--pace", "--fault", "--timeout", "--lateness", "--seed"],
+      Traffic: [
+        "--stages",
+        "--connections",
+        "--route",
+        "--budget",
+        "--mix",
+        "--pace",
+        "--fault",
+        "--timeout",
+        "--lateness",
+        "--seed",
+      ],
       Results: ["--baseline", "--report-dir", "--json", "--metrics-port", "--keep-history", "--no-watch"],
       [AT_URL]: TRAFFIC_FLAGS,
       [LIMITS]: LIMIT_FLAGS,

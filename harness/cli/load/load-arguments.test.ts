@@ -28,6 +28,7 @@ const shard = { index: 1, count: 2 };
 
 test.each([
   [{ rate: 1, connections: 1 }, "only one of them"],
+  [{ rate: 1, budgetMs: 60_000 }, "found --rate and --budget"],
   [{ stages: [{ durationMs: 1_000, rate: 1 }], durationMs: 1_000 }, "each stage has its own duration"],
   [{ stages: [{ durationMs: 1_000, rate: 0 }] }, "a rate above 0"],
   [{ rate: 1, thresholds: ["recovery < 1s"] }, "this load injects no fault"],

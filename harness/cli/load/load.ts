@@ -17,6 +17,7 @@ import { CONNECTIONS_MAX } from "../../load/load-plan.ts";
 import { loadMarkdown } from "../../load/report/load-markdown.ts";
 import type { LoadReport } from "../../load/report/load-report.ts";
 import { PACES } from "../../load/report/measurement.ts";
+import { budgetOf } from "../options/budget.ts";
 import { durationMs } from "../options/duration.ts";
 import { addEnvironmentOptions } from "../options/environment-options.ts";
 import { folderPath, upTo } from "../options/options.ts";
@@ -28,6 +29,7 @@ import { printLoad } from "./print-load.ts";
 
 interface Options extends LoadChoices, TrafficOptions {
   readonly duration?: number;
+  readonly budget?: number;
   readonly threshold?: readonly string[];
   readonly fault?: readonly FaultId[];
   readonly timeout?: number;
@@ -64,6 +66,7 @@ export function loadCommand(): Command {
       "how long to send (default: 30s; 60s with faults; 10s with --connections or after a search for the rate)",
       durationMs,
     )
+    .option("--budget <time>", "limit the search for the highest rate to this time, such as 1m", budgetOf)
     .option(
       "--threshold <limit>",
       "a condition for passing, such as 'p99 < 250ms' or 'errors < 1%' (repeatable)",
@@ -85,6 +88,7 @@ export function loadCommand(): Command {
       "the operation or journey to send, or a mix such as order=70,capture=30 (default: a mix of the target file's first operation, its operations with `once`, and its `related` groups)",
       (text: string, before?: string) => (before === undefined ? text : `${before},${text}`),
     )
+    .option("--route <route>", "play a journey only up to this route, such as 'POST /orders'")
     .option("--timeout <time>", `how long a client waits before it retries (default: ${timeoutMs}ms)`, millisecondsOf)
     .option(
       "--lateness <time>",
@@ -110,10 +114,11 @@ export function loadCommand(): Command {
 }
 
 async function load(paths: readonly string[], options: Options): Promise<number> {
-  const { duration, threshold, fault, timeout, lateness, json, ...others } = options;
+  const { duration, budget, threshold, fault, timeout, lateness, json, ...others } = options;
   const choices: LoadChoices = {
     ...others,
     ...(duration && { durationMs: duration }),
+    ...(budget && { budgetMs: budget }),
     ...(threshold && { thresholds: threshold }),
     ...(fault && { faults: fault }),
     ...(timeout && { timeoutMs: timeout }),

@@ -25,6 +25,8 @@ export class Meter {
   uncertain = 0;
   recovery: RecoveryWatch | null = null;
   generatorFailure: string | null = null;
+  /** True if `--budget` ended a search. */
+  isOverBudget = false;
   /** The CPU share of other processes during the traffic, from 0 to 1. */
   otherWork = 0;
   /** The reason for the first failed setup, or null. */

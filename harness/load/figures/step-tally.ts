@@ -17,10 +17,20 @@ const FIFTHS = 5;
 
 export type MeasuredStep = Omit<LoadStep, "isHeld" | "missed">;
 
+/** How many operations had succeeded at a moment, counted from an arbitrary zero. */
+interface Progress {
+  readonly at: Micros;
+  readonly served: number;
+}
+
 export class StepTally extends Tally {
   readonly kind: LoadStep["kind"];
   readonly from: Micros;
   until: Micros;
+  /** True if the step ended early, because the service was far behind. */
+  isOverrun = false;
+  #steady: Progress | undefined;
+  readonly #latest = { at: 0, served: 0 };
   readonly #lateness = newHistogram(2);
   /** The smallest backlog in each fifth of the step. Using the minimum ignores short pauses of the service. */
   readonly #backlogs = Array.from({ length: FIFTHS }, () => Infinity);
@@ -39,6 +49,15 @@ export class StepTally extends Tally {
     const fifth = Math.min(FIFTHS - 1, Math.floor(((at - this.from) / (this.until - this.from)) * FIFTHS));
     this.#backlogs[fifth] = Math.min(this.#backlogs[fifth] ?? 0, backlog);
     this.#starts[fifth] = (this.#starts[fifth] ?? 0) + 1;
+    this.#latest.at = at;
+    this.#latest.served = this.operations - backlog;
+    if (fifth > 0) this.#steady ??= { ...this.#latest };
+  }
+
+  /** The successes per second after the first fifth of the step. Not a number if the step was too short. */
+  get servedRate(): number {
+    const { at, served } = this.#steady ?? this.#latest;
+    return ((this.#latest.served - served) / (this.#latest.at - at)) * 1_000_000;
   }
 
   countLateness(late: Micros): void {
@@ -50,7 +69,7 @@ export class StepTally extends Tally {
     return {
       ...this.figures((this.from - began) / 1000, (this.until - this.from) / 1000),
       kind: this.kind,
-      keepsUp: this.#keepsUp(),
+      keepsUp: !this.isOverrun && this.#keepsUp(),
       lateMicros: this.#lateness.getValueAtPercentile(99),
     };
   }

@@ -19,7 +19,7 @@ import { showTimeLeft } from "../live-line.ts";
 import { concluded, DONE, endOf, INTERRUPTED, runTraffic, unlessInterrupted } from "../load.ts";
 import { pacedLoad, randomFor } from "../load-parts.ts";
 import type { LoadPlan, Mix } from "../load-plan.ts";
-import { faultGaps, measuredFigures } from "../measured-load.ts";
+import { measuredFigures, trafficGaps } from "../measured-load.ts";
 import { type LoadOptions, possibleFaults } from "../ready-target.ts";
 import type { LoadReport } from "../report/load-report.ts";
 import { Sender } from "../sender/sender.ts";
@@ -30,6 +30,7 @@ import type { Weights } from "../traffic/operation-mix.ts";
 import { Turns } from "../traffic/turns.ts";
 import { unmeasuredLoad } from "../unmeasured-load.ts";
 import { lastRules, withRules } from "../watching/load-rules.ts";
+import { chooseSteps } from "./chosen-steps.ts";
 import { type Journey, routesOf } from "./journey.ts";
 import { journeyAims, mayInject } from "./journey-aims.ts";
 import type { RateReading } from "./onset.ts";
@@ -63,8 +64,10 @@ async function measure(
 ): Promise<MeasuredLoad> {
   const { plan, signal, deadline, progress, metrics } = options;
   const usesLinks = plan.faults === "all" || plan.faults.some(usesToxiproxy);
-  const onRecorded = (all: readonly Journey[]): void =>
+  const onRecorded = (all: readonly Journey[]): void => {
+    if (plan.route !== undefined) chooseSteps(all, plan.route);
     checkOperationsOf([...plan.thresholds, ...plan.changeLimits], routesOf(all.flatMap(({ steps }) => steps)));
+  };
   const ready = await unlessInterrupted(deadline, readyJourneys(target, { ...options, usesLinks, onRecorded }));
   await using _ = {
     [Symbol.asyncDispose]: async () =>
@@ -124,7 +127,7 @@ async function measure(
     ...(gap === null ? [] : [gap]),
     ...findings.gaps,
     ...((await stage.running.unseenEffects?.()) ?? []),
-    ...faultGaps(load, end),
+    ...trafficGaps(load, end),
     // Stopped users are expected in a search, which overloads the service on purpose.
     ...(plan.shape.mode !== "search" && clients.books.stopped > operations / 2 && operations > 0
       ? ["most users stopped halfway, so the sums say little: lower the rate, or run the faults for longer"]
@@ -165,7 +168,7 @@ function journeyLoad(
   const [meter, cuts] = [new Meter(), new CallCuts()];
   if (stage.running.dependencies && aims.length > 0)
     stage.running.dependencies.faults.decide = (call, position) => cuts.pass(call, position);
-  const sum = [...weights.values()].reduce((all, one) => all + one);
+  const sum = journeys.reduce((all, { name }) => all + (weights.get(name) ?? 0), 0);
   const turns = new Turns({
     operations: journeys.map((journey) => ({ journey, share: (weights.get(journey.name) ?? 0) / sum })),
   });

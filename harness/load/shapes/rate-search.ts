@@ -1,4 +1,8 @@
-/** Searches for the highest rate that a service can sustain ("hold"). It uses only the result of each trial. */
+/**
+ * Searches for the highest rate that a service can sustain ("hold"). An overloaded service shows its capacity, so the
+ * search goes straight to that rate. If the failed trials show none, it bisects.
+ */
+import { median } from "../../core/median.ts";
 import { RATE_MAX } from "../load-plan.ts";
 
 const FIRST_RATE = 25;
@@ -7,68 +11,113 @@ const FIRST_RATE = 25;
  */
 const FIRST_RATE_MIN = 3;
 const RATE_MIN = 0.5;
-/** The search ends when the lowest failed rate is within this factor of the highest sustained rate. */
+/** The rate grows by this factor until a trial fails. */
+const GROWTH = 3;
+/** A bisection ends when the lowest failed rate is within this factor of the highest sustained rate. */
 const PRECISION = 1.04;
-/** Short trials are enough until the highest rate is known within this factor. */
-const ROUGH_PRECISION = 1.15;
+/** Two rates within this factor count as the same. */
+const AGREEMENT = 1.05;
+/** The shares of the capacity at which the search measures it, and at which the service should hold. */
+const OF_CAPACITY = { beyond: 1.15, held: 0.98 };
+/** After this many measurements of the capacity that disagree, the search takes their median. */
+const MEASUREMENTS_MAX = 5;
+/** A service that serves less than a rate that it has held, divided by this, was paused or has collapsed. */
+const LOSS_MAX = 1.5;
 const TRIALS_MAX = 30;
-const CONFIRMED_PRECISION = 1.05;
 const CONFIRMATIONS_MAX = 8;
+const ROUNDS_MAX = 4;
 
-/**
- * Runs the load at one rate. A `rough` trial is short, and is used while the rate is still far from known. The result is
- * `unknown` if the load was stopped.
- */
-export type Trial = (rate: number, kind: "rough" | "fine" | "confirm") => Promise<"held" | "failed" | "unknown">;
+/** A `rough` trial is short, and is used while the rate still grows. */
+export type TrialKind = "rough" | "fine" | "confirm";
+/** A failed trial may report the rate that the service served. The result is `unknown` if the load was stopped. */
+export type TrialResult = "held" | "failed" | { readonly servedRate: number } | "unknown";
+export type Trial = (rate: number, kind: TrialKind) => Promise<TrialResult>;
 
 /**
  * Returns null if no rate held. Confirms the rate with long trials, because a service that allows bursts holds more in
- * short ones.
+ * short ones. A long trial also warms the service up, so the search then tries a higher rate again.
  *
  * `journeyMs` is how long one user takes. The search then begins with one user at a time, because each user that an
  * early overload stops makes the sums less exact.
  */
 export async function highestRate(trial: Trial, journeyMs = 0): Promise<number | null> {
-  let rate = await candidateOf(trial, rounded(Math.max(FIRST_RATE_MIN, Math.min(FIRST_RATE, 1000 / journeyMs))));
-  let held: number | null = null;
-  let failed = Infinity;
-  for (let count = 0; rate !== null && count < CONFIRMATIONS_MAX; count += 1) {
+  let [first, held] = [rounded(Math.max(FIRST_RATE_MIN, Math.min(FIRST_RATE, 1000 / journeyMs))), 0];
+  for (let round = 0; round < ROUNDS_MAX; round += 1) {
+    const candidate = await candidateOf(trial, first, held);
+    if (candidate === null) return null;
+    if (candidate <= held * AGREEMENT) break;
+    const found = await confirmed(trial, candidate, held);
+    if (found !== candidate) return found || null;
+    [first, held] = [rounded(found * OF_CAPACITY.beyond), found];
+  }
+  return held || null;
+}
+
+/** Finds the highest rate up to `candidate` that passes a long trial. `known` has passed one, or is 0. */
+async function confirmed(trial: Trial, candidate: number, known: number): Promise<number | null> {
+  let [rate, held, failed] = [candidate, known, Infinity];
+  for (let count = 0; count < CONFIRMATIONS_MAX; count += 1) {
     const result = await trial(rate, "confirm");
     if (result === "unknown") return null;
     if (result === "held") held = rate;
     else failed = rate;
-    if (held !== null && (failed === Infinity || failed <= held * CONFIRMED_PRECISION)) break;
-    rate = held === null ? Math.max(RATE_MIN, rounded(rate / PRECISION ** (2 ** count))) : nextRate(held, failed);
+    if (held > 0 && (failed === Infinity || failed <= held * AGREEMENT)) break;
+    const lower = Math.min(rate / PRECISION ** (2 ** count), capacityIn(result, rate, rate) ?? rate);
+    rate = held === 0 ? Math.max(RATE_MIN, rounded(lower)) : nextRate(held, failed);
   }
   return held;
 }
 
 /**
- * Finds the highest rate that passes short trials. A cold cache or a machine pause can fail one trial. So
- * the rate that ends the doubling must fail twice, and so must the rate above the result.
+ * Finds the highest rate that passes short trials. A cold cache or a machine pause can fail one trial. So two
+ * measurements of the capacity must agree. Without them, the rate that ends the growth must fail twice, and so must the
+ * rate above the result. Returns 0 if no rate held. `known` has passed a long trial, or is 0.
  */
-async function candidateOf(trial: Trial, firstRate: number): Promise<number | null> {
-  let held = 0;
+async function candidateOf(trial: Trial, firstRate: number, known: number): Promise<number | null> {
+  let [rate, held] = [firstRate, known];
+  let capacities: readonly number[] = [];
   let failures: readonly number[] = [];
   for (let count = 0; count < TRIALS_MAX && held < RATE_MAX; count += 1) {
-    const failed = Math.min(...failures);
-    const isClose = failed <= held * PRECISION || failed <= RATE_MIN;
-    if (isClose && failures.filter((one) => one <= failed * PRECISION).length > 1) break;
-    const isUnsure = isClose || (failures.length === 1 && failed === 2 * held);
-    const rate = count === 0 ? firstRate : isUnsure ? failed : nextRate(held, failed);
-    const result = await trial(rate, failed > held * ROUGH_PRECISION ? "rough" : "fine");
+    const isRough = known === 0 && capacities.length === 0 && failures.every((one) => one === rate);
+    const result = await trial(rate, isRough ? "rough" : "fine");
     if (result === "unknown") return null;
+    const wasMeasuring = capacities.length > 0;
+    const served = capacityIn(result, rate, held);
+    if (known > 0 && count === 0 && result !== "held" && (served ?? 0) * OF_CAPACITY.held <= known * AGREEMENT) break;
+    capacities = served === undefined ? [] : [...capacities, served];
+    const capacity = agreedOf(capacities);
+    if (capacity !== undefined) return rounded(capacity * OF_CAPACITY.held);
     if (result === "held") held = rate;
     failures = result === "held" ? failures.filter((one) => one > rate) : [...failures, rate];
+    const failed = Math.min(...failures);
+    const isClose = failed <= held * PRECISION || failed <= RATE_MIN;
+    if (isClose && failures.filter((one) => one === failed).length > 1) break;
+    const isUnsure = isClose || (failures.length === 1 && (wasMeasuring || failed === GROWTH * held));
+    if (served !== undefined) rate = rounded(served * OF_CAPACITY.beyond);
+    else rate = isUnsure ? failed : nextRate(held, failed);
   }
-  return held > 0 ? held : null;
+  return held;
+}
+
+/** A trial shows the capacity only if the service fell behind. */
+function capacityIn(result: TrialResult, rate: number, held: number): number | undefined {
+  if (typeof result === "string") return undefined;
+  const { servedRate } = result;
+  const isLikely = servedRate >= Math.max(RATE_MIN, held / LOSS_MAX) && servedRate * PRECISION <= rate;
+  return isLikely ? servedRate : undefined;
+}
+
+function agreedOf(capacities: readonly number[]): number | undefined {
+  if (capacities.length >= MEASUREMENTS_MAX) return median(capacities);
+  const last = capacities.slice(-2);
+  return last.length === 2 && Math.max(...last) <= Math.min(...last) * AGREEMENT ? median(last) : undefined;
 }
 
 function nextRate(held: number, failed: number): number {
-  if (failed === Infinity) return Math.min(RATE_MAX, held * 2);
+  if (failed === Infinity) return Math.min(RATE_MAX, held * GROWTH);
   return rounded(held === 0 ? Math.max(RATE_MIN, failed / 4) : Math.sqrt(held * failed));
 }
 
 function rounded(rate: number): number {
-  return Number(rate.toPrecision(3));
+  return Math.min(RATE_MAX, Number(rate.toPrecision(3)));
 }

@@ -4,25 +4,26 @@
  */
 import { injectFaults } from "../fault-schedule.ts";
 import { RecoveryWatch } from "../figures/recovery-watch.ts";
-import { isHeld, latencyLimitOf } from "../thresholds.ts";
+import type { Shape } from "../load-plan.ts";
+import { latencyLimitOf } from "../thresholds.ts";
 import { IDLE_WITHIN_MS, untilIdle } from "./idle-service.ts";
 import { type OpenStep, runOpenStep } from "./open-step.ts";
 import { highestRate, type Trial } from "./rate-search.ts";
 import { isTrafficOver, type PacedLoad } from "./running-load.ts";
+import { inFlightMax, resultOf, steadyMs, trialMs } from "./trial.ts";
 
-const TRIAL_MS = { rough: 2_000, fine: 4_000 };
-/** A trial lasts for at least this many operations, and this many times the latency of one. */
-const OPERATIONS_MIN = 40;
-const LATENCIES_MIN = 6;
-const TRIAL_MS_MAX = 20_000;
 const OVERLOAD = { factor: 2, msMin: 6_000, timeouts: 3 };
 const RECOVERY_SHARE = 1 / 4;
-/** The traffic goes on for this long after the recovery, so that the charts have whole points that show it. */
-const RECOVERED_MS = 4_000;
+/** The traffic goes on for this long after the recovery, so that the charts have a whole point that shows it. */
+const RECOVERED_MS = 2_000;
 const FAULTS = { share: 1 / 2, durationMs: 60_000 };
 
 /** `usualMs`: the latency of the idle service. */
-export async function runSearch(load: PacedLoad, confirmMs: number, usualMs: number): Promise<void> {
+export async function runSearch(
+  load: PacedLoad,
+  shape: Extract<Shape, { mode: "search" }>,
+  usualMs: number,
+): Promise<void> {
   const { stage, meter, plan, clients, signal } = load;
   const flat = (kind: OpenStep["kind"], rate: number, durationMs: number): OpenStep => ({
     kind,
@@ -30,17 +31,23 @@ export async function runSearch(load: PacedLoad, confirmMs: number, usualMs: num
     durationMs,
     rates: [rate, rate],
   });
-  const steadyMs = (): number => Math.min(TRIAL_MS_MAX, LATENCIES_MIN * (clients.usualMs ?? usualMs));
+  const operationMs = (): number => clients.usualMs ?? usualMs;
+  const endAt = stage.now() + (shape.budgetMs ?? Infinity) * 1000;
   const trial: Trial = async (rate, kind) => {
-    const neededMs = Math.max(Math.min(TRIAL_MS_MAX, (OPERATIONS_MIN / rate) * 1000), steadyMs());
-    const durationMs = Math.max(kind === "confirm" ? confirmMs : TRIAL_MS[kind], neededMs);
-    const step = await runOpenStep(load, flat(kind === "confirm" ? kind : "search", rate, durationMs));
+    const durationMs = trialMs(rate, kind, operationMs(), shape.durationMs);
+    meter.isOverBudget = stage.now() + durationMs * 1000 > endAt;
+    if (meter.isOverBudget) return "unknown";
+    const limit = inFlightMax(rate, operationMs(), plan.thresholds);
+    let isOverrun = false;
+    const isOver = (): boolean => (isOverrun ||= meter.inFlight > limit);
+    const step = await runOpenStep(load, { ...flat(kind === "confirm" ? kind : "search", rate, durationMs), isOver });
+    step.isOverrun = isOverrun;
     await clients.settled();
     if (isTrafficOver(load)) return "unknown";
-    const hasHeld = isHeld(step.measured(meter.began), plan.thresholds);
-    if (!hasHeld && (await untilIdle(load, usualMs)).down !== null) return "unknown";
+    const result = resultOf(step, plan.thresholds);
+    if (result !== "held" && (await untilIdle(load, usualMs)).down !== null) return "unknown";
     await load.afterRate?.(rate);
-    return hasHeld ? "held" : "failed";
+    return result;
   };
   const rate = await highestRate(trial, clients.usualMs);
   if (rate === null || signal.aborted) return;
@@ -51,7 +58,7 @@ export async function runSearch(load: PacedLoad, confirmMs: number, usualMs: num
   }
   if (!signal.aborted) await load.beforeOverload?.();
   if (signal.aborted) return;
-  const overloadMs = Math.max(OVERLOAD.msMin, OVERLOAD.timeouts * plan.timeoutMs, steadyMs());
+  const overloadMs = Math.max(OVERLOAD.msMin, OVERLOAD.timeouts * plan.timeoutMs, steadyMs(operationMs()));
   const { from, until } = await runOpenStep(load, flat("overload", rate * OVERLOAD.factor, overloadMs));
   if (signal.aborted) return;
   const watch = new RecoveryWatch(until, latencyLimitOf(plan.thresholds));

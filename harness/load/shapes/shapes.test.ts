@@ -1,5 +1,6 @@
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
+import { QueuedService, type QueuedSettings } from "../../dev/simulators/queued-service.ts";
 import { highestRate } from "./rate-search.ts";
 import { stepsOf } from "./stages.ts";
 import { tickMsOf } from "./start-clock.ts";
@@ -49,6 +50,24 @@ describe("the search", () => {
     const found = await highestRate(async (rate) => (rates.push(rate) && rate <= 40 ? "held" : "failed"), journeyMs);
     expect(rates[0]).toBe(first);
     expect(found).toBeGreaterThan(38);
+  });
+
+  test.each<[QueuedSettings, number]>([
+    [{ capacity: 60 }, 30],
+    [{ capacity: 1_000 }, 20],
+    [{ capacity: 500, spread: 0.5, pauseMs: 100 }, 30],
+    [{ capacity: 1_000, spread: 0.5, warmsAfter: 10_000 }, 40],
+  ])("finds the capacity of %j within a tenth, in %s s", async (settings, seconds) => {
+    const service = new QueuedService(settings, 1);
+    const found = await highestRate(service.trialWith([]));
+    expect(Math.abs(Number(found) / settings.capacity - 1)).toBeLessThan(0.1);
+    expect(service.seconds).toBeLessThan(seconds);
+  });
+
+  test("ends a trial early if the service is far behind", async () => {
+    const service = new QueuedService({ capacity: 100 }, 1);
+    expect(await service.trialWith([])(300, "confirm")).toEqual({ servedRate: Number.NaN });
+    expect(service.seconds).toBeLessThan(6);
   });
 
   test("finds nothing if no rate holds", async () => expect(await highestRate(async () => "failed")).toBeNull());

@@ -68,7 +68,7 @@ export function stuckText({ ms }: LockLimit, keys: number): string {
 }
 
 /** Why the load cannot judge its locked keys. Empty if it has none, or if they outlasted a promise and so fail. */
-export function lockGaps(limit: LockLimit, routes: string, keys: number): readonly string[] {
+export function lockGaps(limit: LockLimit, routes: string, keys: number): string[] {
   if (keys === 0 || limit.is === "promised") return [];
   const advice = {
     assumed: "If your lease is longer, set `contract.leaseMs`. If a key must be free by then, set `patienceMs`",

@@ -8,6 +8,7 @@ import { shellWord } from "../../../core/shell-word.ts";
 import type { Target } from "../../../model/target/target.ts";
 import { endedProcessOf } from "../../../service/running-target.ts";
 import { Books } from "../../journeys/books.ts";
+import { chooseSteps, stepsLike } from "../../journeys/chosen-steps.ts";
 import type { Journey, JourneyStep } from "../../journeys/journey.ts";
 import { type ReadyJourneys, readyJourneys } from "../../journeys/ready-journeys.ts";
 import { isSame, type Sums } from "../../journeys/sums.ts";
@@ -21,7 +22,6 @@ import { developmentCaveats } from "../caveats/development-server.ts";
 import type { MeasuredTarget } from "../finished-report.ts";
 import { keyStorageOf } from "../price/key-storage.ts";
 import { checkDurable } from "../target-bench.ts";
-import { chooseSteps, stepsLike } from "./chosen-steps.ts";
 import { surveyRoutes } from "./route-survey.ts";
 import { RouteTraffic } from "./route-traffic.ts";
 import { WaitingUsers } from "./waiting-users.ts";
@@ -131,9 +131,10 @@ export class JourneyTarget implements AsyncDisposable {
   /** Collects one route's measurements and verdict for the report. Call this after `judge`. */
   async measuredAt({ operation, measurements, survey, attempts }: RouteTraffic): Promise<MeasuredTarget> {
     const { priced, exactCosts, step } = survey;
+    const places = "places" in priced ? priced.places : [];
     const storage =
       this.loss === null
-        ? await keyStorageOf(this.#ready.stage, "places" in priced ? priced.places : [], step.response.body.bytes)
+        ? await keyStorageOf(this.#ready.stage, places, step.response.body.bytes, this.#ready.keyRecords)
         : { reason: `storage was not measured: ${this.loss}` };
     const check = this.#runCommand + (this.routes.length > 1 ? "" : ` --route ${shellWord(operation.name)}`);
     const judged = { ...this.#judged, attempts, history: "", check };

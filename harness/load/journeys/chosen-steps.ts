@@ -1,7 +1,7 @@
-/** The steps that a bench measures: the one that `--route` names, or else one for each route with a key. */
-import { Failure } from "../../../core/fail.ts";
-import { namesRoute } from "../../../model/run/route-choice.ts";
-import { isRead, type Journey, type JourneyStep, routesOf } from "../../journeys/journey.ts";
+/** The step that `--route` names. Without it, a bench measures one step for each route with a key. */
+import { Failure } from "../../core/fail.ts";
+import { namesRoute } from "../../model/run/route-choice.ts";
+import { isRead, type Journey, type JourneyStep, routesOf } from "./journey.ts";
 
 /** No route has a key, so there is nothing to measure without `--route`. */
 export class NoKeyedRoute extends Failure {}
