@@ -3,6 +3,7 @@
  * the same blocks.
  */
 
+import { basename } from "node:path";
 import { Failure } from "../../core/fail.ts";
 import { warn } from "../../core/warning.ts";
 import type { Target } from "../../model/target/target.ts";
@@ -27,6 +28,7 @@ interface Noted {
 const SHOWN_MAX = 5;
 /** The short advice in a warning. An error message has the details. */
 const WAYS_ON = "Let the service take it from a variable in start.env, or add it to start.sandbox.allow.";
+const SERVER_SOCKET = /PGSQL|mysql|mariadb|redis|valkey|mongo|memcache|docker/;
 const LIST = new Intl.ListFormat("en");
 
 /** The blocked accesses, keyed by target and then by the blocked address or path. */
@@ -56,7 +58,9 @@ export function noteBlock(target: Target, block: Block, moment: Moment = "other"
 export async function withBlocks(error: unknown, target: Target): Promise<unknown> {
   if (!(error instanceof Failure) || (error.service === undefined && error.step !== "install")) return error;
   const isOfBuild = error.step === "install";
-  const all = blocksOf(target).filter(({ moment }) => (moment === "build") === isOfBuild);
+  const all = blocksOf(target).filter(
+    ({ moment, block }) => (moment === "build") === isOfBuild && mayCause(block, error),
+  );
   const real = all.filter(({ block }) => !isAbsent(block));
   const blocks = await Promise.all((real.length > 0 ? real : all).slice(0, SHOWN_MAX).map(({ explain }) => explain()));
   const added = blocks.map(({ text }) => text).filter((text) => !error.message.includes(text));
@@ -65,6 +69,12 @@ export async function withBlocks(error: unknown, target: Target): Promise<unknow
   const dropped = fix ? "" : fixLine(error.fix?.text);
   const wording = (guess: string) => [error.wording(guess).replace(dropped, ""), ...added].join("\n");
   return new Failure(error.code, wording, { cause: error, service: error.service, fix, blocks });
+}
+
+/** Tools such as `tsx` look for a socket, and work without it. So a missing one needs a sign that it matters. */
+function mayCause(block: Block, { message, log = "" }: Failure): boolean {
+  if (block.kind !== "socket" || !block.isAbsent) return true;
+  return SERVER_SOCKET.test(block.path) || `${message}\n${log}`.includes(basename(block.path));
 }
 
 /**
