@@ -5,6 +5,7 @@
 import { groupOutlinesOf, groupsIn } from "../model/target/related.ts";
 import type { Setup } from "../model/target/setup.ts";
 import type { Delivery, DescribedTarget, TargetFile } from "../model/target/target.ts";
+import { describesRequests } from "../model/target/untested.ts";
 import { operationsOf, withDeliveries } from "./deliveries.ts";
 import { isOnlyMember, setupOfDelivery, wholeSetupOf } from "./related-groups.ts";
 
@@ -23,7 +24,8 @@ export function partsIn({ journeys, ...whole }: TargetFile, written: unknown): r
   const has = {
     operations: Object.keys(whole.operations).some((name) => !isOnlyMember(written, name)),
     deliveries: Object.keys(deliveriesAlone(whole)).length > 0,
-    related: groupOutlinesOf(whole).length > 0,
+    // Stripe's mock sends webhooks only for the payments of described requests.
+    related: groupOutlinesOf(whole).length > 0 && (journeys === undefined || describesRequests(whole)),
     journeys: journeys !== undefined,
   };
   return PARTS.filter((part) => has[part]);

@@ -24,3 +24,12 @@ test("it gets none if an operation uses it", () => {
   const operations = { order: { request: { path: "/orders", body: { item: "${operation}" } } } };
   expect(warningsOf({ journeys, operations, ...KEYS })).toBeUndefined();
 });
+
+test("a file with only journeys has no part for Stripe's webhooks, and its webhook's route stays untested", () => {
+  const route = "POST /webhooks/stripe";
+  const stripe = { preset: "stripe", host: "api.stripe.com", webhook: { route, secret: "whsec_example" } };
+  const written = { name: "a", start, journeys, dependencies: { stripe }, untested: [route] };
+  const target = parseTarget(written, ".", (all) => new Failure("usage", JSON.stringify(all)));
+  expect(target.file).toMatchObject({ journeys, untested: [route] });
+  expect(target.warnings).toEqual([expect.stringMatching(/^`dependencies.stripe.webhook` has no effect/)]);
+});

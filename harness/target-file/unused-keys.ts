@@ -1,5 +1,6 @@
 /** Warns about keys that no part of the file uses, because such a key would look like a check that passes. */
 import { isMap } from "../core/json.ts";
+import { mapIn } from "./file-value.ts";
 import type { Part } from "./parts.ts";
 
 interface Use {
@@ -29,7 +30,12 @@ const USES: readonly Use[] = [
 export function unusedKeyWarnings(written: unknown, parts: readonly Part[]): readonly string[] {
   const has = (key: string): boolean =>
     key.split(".").reduce((value, name) => (isMap(value) ? value[name] : undefined), written) !== undefined;
-  return USES.filter((use) => has(use.key) && !use.parts.some((part) => parts.includes(part))).map(
-    ({ key, why }) => `\`${key}\` has no effect, because ${why}. Remove it, or add \`operations\``,
-  );
+  const ofMocks = Object.keys(mapIn(written, ["dependencies"])).map((name) => ({
+    key: `dependencies.${name}.webhook`,
+    parts: DESCRIBED,
+    why: "the mock sends no webhooks in a journey: only those that your test sends are tested",
+  }));
+  return [...USES, ...ofMocks]
+    .filter((use) => has(use.key) && !use.parts.some((part) => parts.includes(part)))
+    .map(({ key, why }) => `\`${key}\` has no effect, because ${why}. Remove it, or add \`operations\``);
 }

@@ -1,5 +1,6 @@
 /** `untested` in a target file: routes that write, and that the file does not test. A pass says nothing about them. */
 import type { TargetFile } from "./target.ts";
+import { webhooksOf } from "./target-dependencies.ts";
 
 /** Path prefixes that the route declarations in a service's code may omit. */
 const PREFIX = /^(api|v\d+)$/;
@@ -16,8 +17,13 @@ export function requestsIn(file: TargetFile): readonly string[] {
   return [
     ...Object.values(file.operations).map(({ request }) => `${request.method} ${request.path}`),
     ...Object.values(file.deliveries ?? {}).flatMap(({ webhook }) => webhook ?? []),
-    ...Object.values(file.dependencies ?? {}).flatMap(({ webhook }) => webhook?.route ?? []),
+    ...(describesRequests(file) ? webhooksOf(file).map(({ route }) => route) : []),
   ];
+}
+
+/** False for a file that has only journeys. */
+export function describesRequests({ operations, deliveries }: TargetFile): boolean {
+  return Object.keys({ ...operations, ...deliveries }).length > 0;
 }
 
 /** The `routes` that no `tested` request matches. Each is a method and a path, such as `POST /orders/{id}/pay`. */
