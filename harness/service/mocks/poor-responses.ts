@@ -110,7 +110,7 @@ function findingOf({ route, dependency, fixed, missing }: PoorCall): string {
   const got =
     fixed === undefined ? "was refused" : `got ${fixed.status} ${fixed.body === undefined ? "without a body" : body}`;
   const reads = missing.map(({ path, place }) => `${path.join(".")} (${place})`).join(", ");
-  return `${route} at ${dependency} ${got}. ${reads ? `The service seems to read ${reads}` : "Add the fields that the service reads"}`;
+  return `${route} at ${dependency} ${got}. ${reads ? `The service seems to read ${reads}` : "Give it the status and the fields that the service expects"}`;
 }
 
 /** The lines of the suggested `respond` section. Corrected routes come first, because the mock uses the first match. */

@@ -6,7 +6,7 @@
  */
 const SHOWN = { first: 2, last: 3 };
 const ERROR_LINE =
-  /\w(Error|Exception)\b|\b(error|exception|fatal|panic)(:|\]| \[| TS\d| in thread)|\b(Error|ERROR|FATAL|SEVERE|CRITICAL|Caused by)\b|"(error|fatal)"|level=(error|fatal)|: (command )?not found$/;
+  /\w(Error|Exception)\b|\b(error|exception|fatal|panic)(:|\]| \[| TS\d| in thread)|\b(Error|ERROR|FATAL|SEVERE|CRITICAL|Caused by)\b|"(error|fatal)"|level=(error|fatal)|"level":[56]0\b|: (command )?not found$/;
 /** Stack frames, source lines, and dumped properties. They may contain the word "error" without describing one. */
 const TRACE_LINE =
   /^\s*(at |File "|raise |except\b|throw |Emitted 'error' event|\(Background on this error|npm (error|ERR!)|During handling|The above exception)|Error(\.\w+)?\(|^\s*(class|function|const|if) .*[{:;]$|^\s+(severity|name|level|stack|type): /;
