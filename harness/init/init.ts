@@ -42,7 +42,7 @@ import { addWorkflow, finishedFileOf } from "./workflow/only-workflow.ts";
 const EXAMPLE_URL = "http://localhost:3000";
 const UNTRIED = `init found no service to start, and sent no request: write its address in place of ${EXAMPLE_URL}`;
 const NO_PROJECT =
-  "found no service in this folder, expected a package.json, requirements.txt, pyproject.toml, go.mod, pom.xml, build.gradle, Procfile, or compose file of one: run init in its folder, or add --start '<command>'";
+  "found no service in this folder, expected a package.json, requirements.txt, pyproject.toml, go.mod, pom.xml, build.gradle, Procfile, Makefile, or compose file of one: run init in its folder, or add --start '<command>'";
 
 /**
  * Runs `init` and prints its summary. Resolves to the path of the target file, or to null if no file was completed and

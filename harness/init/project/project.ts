@@ -9,6 +9,8 @@ import { BROKER, KAFKA_ADDRESS, kafkaBroker } from "./databases/kafka-broker.ts"
 import { MONGO, missingMongo, mongoServer, needsMongo } from "./databases/mongo-server.ts";
 import { scratchCopy } from "./databases/scratch-copy.ts";
 import { sqlMigration, sqlSeed } from "./databases/sql-files.ts";
+import { kindIn } from "./databases/store-variables.ts";
+import { makefileStack, scriptedMigration } from "./makefile.ts";
 import { processesOf } from "./processes.ts";
 import { type Assignment, envAssignments, isKept } from "./settings/env-files.ts";
 import { emptyAddresses, optionalAddresses, optionalKeys } from "./settings/optional-features.ts";
@@ -81,7 +83,7 @@ export function projectsIn(directory: string): readonly Project[] {
     .map((folder) => projectAt(join(directory, folder)))
     .concat(top);
   const known = projects.filter(({ stack }) => stack !== null);
-  const packaged = known.length === 0 ? nodeStack(top.files, true) : null;
+  const packaged = known.length === 0 ? (nodeStack(top.files, true) ?? makefileStack(top.files)) : null;
   return packaged === null ? known : [{ files: top.files, stack: packaged }];
 }
 
@@ -111,6 +113,7 @@ export function startOf(
   const schema =
     stack.migrate ??
     (processes.migrate && stack.local?.(processes.migrate)) ??
+    scriptedMigration(files, stack.local) ??
     (isSpring ? undefined : sqlMigration(files, sqlKindOf(stack.libraries)));
   const hasMongo = needsMongo(stack.libraries);
   // Without a migration, the tables exist only after the service has started. MongoDB also starts only with the
@@ -200,6 +203,12 @@ export function guardOf({ files, stack }: Project, commands: string, envFiles: r
     drivers.libraries,
   ).filter(({ name, replaces }) => replaces !== undefined || isNamed(name));
   return { steps: {}, variables, usesStripe: hasStripeKey(variables, files), hidden: hiddenIn(assignments) };
+}
+
+/** The SQLite files in the sample env files of a project whose stack `init` does not know. */
+export function sampleDatabases({ files, stack }: Project): readonly Variable[] {
+  const isSample = ({ mayBeLoaded, value }: Assignment) => !mayBeLoaded && kindIn(value) === "sqlite";
+  return stack ? [] : variablesFor([], envAssignments(files, [], "").filter(isSample), { libraries: "" }, false);
 }
 
 export function requiredBeside(known: readonly Variable[], stack: Stack | null): readonly Variable[] {

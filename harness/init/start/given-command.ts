@@ -11,6 +11,7 @@ import { BROKER, KAFKA_ADDRESS } from "../project/databases/kafka-broker.ts";
 import { MONGO } from "../project/databases/mongo-server.ts";
 import { type Project, projectsIn, startOf } from "../project/project.ts";
 import type { Variable } from "../project/settings/variables.ts";
+import { GO_PROGRAM } from "../project/stacks/go-recipes.ts";
 import { buildFor } from "./given-program.ts";
 import type { Service } from "./service.ts";
 
@@ -41,7 +42,8 @@ export function withFoundStart(plain: Service, command: string, options: InitOpt
   if (found.problem !== undefined || isOtherStore) return plain;
   const folder = relative(".", project.files.directory);
   const { install: proposed, beside: _, command: whole, files, ...steps } = found.steps;
-  const { install, built, note } = buildFor(command, proposed as string | undefined, project);
+  const { install, built, note, binary } = buildFor(command, proposed as string | undefined, project);
+  const migration = binary && (steps["migrate"] as string | undefined)?.replaceAll(GO_PROGRAM, binary);
   const others = Object.entries(mapIn(found.steps, ["beside"])).filter(
     ([name]) => SERVERS.includes(name) || worker === undefined,
   );
@@ -58,7 +60,7 @@ export function withFoundStart(plain: Service, command: string, options: InitOpt
   return {
     ...plain,
     steps: {
-      ...inFolder(Object.entries({ install, ...steps })),
+      ...inFolder(Object.entries({ install, ...steps, ...(migration && { migrate: migration }) })),
       built,
       command: whole,
       ...(others.length > 0 && { beside: inFolder(others) }),

@@ -12,12 +12,14 @@ interface Build {
   readonly install: string | undefined;
   readonly built?: string;
   readonly note?: string;
+  /** The user's own binary, if it replaces the Go program that `init` would build. */
+  readonly binary?: string;
 }
 
 const JAR = /-jar +["']?((?:[\w.-]+\/)*(?:target|build)\/[\w./*-]+\.[jw]ar)/;
 const SCRIPT = /\bnode (?:\S+ )*?((?:[\w.@-]+\/)*(?:dist|build|out)\/[\w./-]+)/;
 const BINARY = /^(?:\w+=\S* +)*(?:exec +)?([\w.-]*\/[\w./-]+)/;
-const GO_SERVER = /^go build (?:-\S+ )?-o \.idemproof\/server \S+( && |$)/;
+const GO_SERVER = /^(?:CGO_ENABLED=\d )?go build [^&]*?-o \.idemproof\/server \S+( && |$)/;
 const BUILD = "npm run build";
 const COMPILES = /\b(nest start|ts-node|go run|spring-boot:run|bootRun)\b/;
 
@@ -35,7 +37,7 @@ export function buildFor(command: string, install: string | undefined, { files, 
   const isOwnBinary = !binary.includes(".idemproof") && orElse(() => readFileSync(binary).includes(0), false);
   if (isOwnBinary && install !== undefined && GO_SERVER.test(install)) {
     const rest = install.replace(GO_SERVER, "") || undefined;
-    return { install: rest, ...(rest === undefined && { built: binary }), note: unbuiltNote(binary) };
+    return { install: rest, ...(rest === undefined && { built: binary }), binary, note: unbuiltNote(binary) };
   }
   // Sets no `built` if `install` has a further step that must always run, such as downloading a broker.
   if (install?.endsWith(stack?.install ?? "") === false) return { install };

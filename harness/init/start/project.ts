@@ -23,6 +23,7 @@ import {
   projectAt,
   projectsIn,
   requiredBeside,
+  sampleDatabases,
   startOf,
 } from "../project/project.ts";
 import { partyOf } from "../project/settings/outside-keys.ts";
@@ -61,8 +62,8 @@ export async function serviceOf(
   const isComposed = own?.["compose"] !== undefined;
   const guard = isComposed ? { ...NOTHING, steps: {} } : guardOf(project, commands, envFiles);
   const stack = !isComposed && expectsNewVariables(partial?.text) ? project.stack : null;
-  const ofRedis = own === null ? redisVariables(project, guard, options) : [];
-  const known = [...guard.variables, ...ofRedis];
+  const ofStores = own === null ? [...sampleDatabases(project), ...redisVariables(project, guard, options)] : [];
+  const known = [...guard.variables, ...ofStores];
   const required = own === null ? requiredBeside(known, project.stack) : [];
   const { variables } = stack === null ? { variables: [...known, ...required] } : startOf(project, stack, envFiles);
   const plain = {

@@ -5,6 +5,7 @@ import { isAside, type ProjectFiles, type SourceFile } from "../../../service/so
 import { kindIn } from "../databases/store-variables.ts";
 import { documentedSubcommands, imageSubcommand } from "../documented-commands.ts";
 import { withOverlay } from "./go-overlay.ts";
+import { goRecipes } from "./go-recipes.ts";
 import { chained, type SqlKind, type Stack } from "./stack.ts";
 
 const WORKER = /worker|consumer|relay/;
@@ -77,9 +78,10 @@ export function goStack(files: ProjectFiles): Stack | null {
     });
   const flags = flagsOf(server);
   const replacements = replacementsIn(files, flags.join(), addressLike);
+  const recipes = goRecipes(files, server);
   const build = (name: string, program: string | undefined): string | undefined =>
     program &&
-    `go build${files.has("go.sum") || libraries.search(/^require/m) < 0 ? "" : " -mod=mod"} -o .idemproof/${name} ${program}`;
+    `${recipes.build}${files.has("go.sum") || libraries.search(/^require/m) < 0 ? "" : " -mod=mod"} -o .idemproof/${name} ${program}`;
   const [worker, migrator, seeder] = [WORKER, MIGRATOR, SEEDER].map((pattern) =>
     programs.find((one) => pattern.test(one)),
   );
@@ -96,12 +98,15 @@ export function goStack(files: ProjectFiles): Stack | null {
     script: `\\|${text}|s|^const |var |; s|${text}|run_.Getenv("${name}")|`,
   }));
   const bare = `.idemproof/server${flags.join("")}`;
-  const words = [imageSubcommand(files), undefined, ...documentedSubcommands(files)];
-  const [command = bare, ...otherCommands] = new Set(words.map((word) => (word ? `${bare} ${word}` : bare)));
+  const withWord = (word: string | undefined) => word && `${bare} ${word}`;
+  // The Makefile's arguments may fix the port, and they lack the flags that lead to the run's stores.
+  const ofMakefile = flags.length === 0 && !/\d{4}/.test(recipes.start ?? "") ? recipes.start : undefined;
+  const commands = [withWord(imageSubcommand(files)), ofMakefile, bare, ...documentedSubcommands(files).map(withWord)];
+  const [command = bare, ...otherCommands] = new Set(commands.flatMap((one) => one ?? []));
   return {
     title: "Go",
     install: withOverlay(builds ?? "", edits),
-    migrate: migrator && `.idemproof/migrate${direction}`,
+    migrate: migrator ? `.idemproof/migrate${direction}` : recipes.migrate,
     seed: seeder && ".idemproof/seed",
     command,
     otherCommands,
