@@ -15,8 +15,8 @@ export interface Given {
   readonly isPostgresAssumed?: boolean;
   /** True if the user set `DATABASE_URL`, so `init` must not change it. */
   readonly isDatabaseUrlGiven?: boolean;
-  /** The variables and the steps of `start` that the user has given. */
-  readonly chosen?: { readonly env: Written; readonly steps: Written };
+  /** The variables and the steps of `start` that the user has given, and the values of `--dependency`. */
+  readonly chosen?: { readonly env: Written; readonly steps: Written; readonly mocks?: readonly string[] };
   /** The names of the worker processes that run beside the service's replicas. */
   readonly workers?: readonly string[];
   /** The credentials from the options, a curl command, or an OpenAPI document. */

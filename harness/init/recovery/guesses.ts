@@ -118,7 +118,7 @@ function isShield(variable: Variable, service: Service): boolean {
   return hidesServer || isInherited(variable, service);
 }
 
-function isInherited({ name, replaces }: Variable, { hidden }: Service): boolean {
+export function isInherited({ name, replaces }: Variable, { hidden }: Service): boolean {
   return replaces !== undefined || name in process.env || hidden.some((one) => upperName(one.name) === upperName(name));
 }
 

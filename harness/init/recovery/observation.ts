@@ -22,6 +22,7 @@ import { askedHeaders, askedVariables, loggedVariables } from "./asked-for.ts";
 import { afterFirstError, errorLine, isSameError, isSameFailure, isSetback } from "./first-error.ts";
 import { keepsGivenValues } from "./given-values.ts";
 import { retractions } from "./guesses.ts";
+import { addressLeads } from "./invented-addresses.ts";
 import { type Change, causesOf, changed, type Lead, outputOf, testOf, withVariables } from "./lead.ts";
 import { ASKED_FOR, madeUpText } from "./made-up-values.ts";
 import { errorsOf, mayCureSuite, namesAddition, namesVariable } from "./named-cause.ts";
@@ -106,6 +107,7 @@ async function withChanges<Result>(
     const leads = [
       ...rateLimitLeads(failure, given, service.project.files),
       ...callLeads(failure, given, service.project.files),
+      ...(await addressLeads(failure, given, service)),
       ...evidentLeads(failure, given, service),
       ...secretLeads(failure, given, service.project, recorded()),
       ...choiceLeads(failure, given),

@@ -93,8 +93,9 @@ export function variableLeads(failure: Failure, given: Given, service: Service):
     ),
   ];
   // A new unanswered call counts as progress, because it shows that the service uses the added mock.
-  const isUnsolved = (next: Failure) =>
-    !(unansweredOf(next) && !unansweredOf(failure)) && (test !== undefined || !testOf(next));
+  const callsMock = (next: Failure) => unansweredOf(next) && !unansweredOf(failure);
+  const passesLogin = (next: Failure) => isUnauthorized(failure) && testOf(next) && !isUnauthorized(next);
+  const isUnsolved = (next: Failure) => !callsMock(next) && !passesLogin(next) && (test !== undefined || !testOf(next));
   return changes.length === 0
     ? []
     : [{ subject: `${test ? "test" : "start"} without ${namesOf(unset)}`, changes, isUnsolved }];

@@ -16,6 +16,7 @@ import { filesIn } from "../../service/sandbox/project-search.ts";
 import { databasesIn } from "../../service/store.ts";
 import { STORES } from "../../service/stores/list.ts";
 import { mapIn } from "../../target-file/file-value.ts";
+import { ENV_FILE, SAMPLE } from "../../target-file/text/env-text.ts";
 import type { Dialog } from "../dialog.ts";
 import type { InitOptions } from "../options.ts";
 import { MONGO } from "../project/databases/mongo-server.ts";
@@ -87,6 +88,9 @@ function databaseCheck(given: Given, { files, stack }: Project, options: InitOpt
   // address.
   const lacksSql =
     (isPostgresAssumed && !hasSqlDriver) || (variables.includes(MONGO.port) && !/\$\{(postgres|mysql)/.test(variables));
+  // A service that keeps its data in plain files has no driver, and no env file that could name a database.
+  const hasEnvFile = files.paths.some((path) => ENV_FILE.test(basename(path)) && !SAMPLE.test(path));
+  const namesNoDatabase = isPostgresAssumed && Boolean(stack?.libraries) && !hasSqlDriver && !hasEnvFile;
   const allowsOnlyMocks = Boolean(sandbox) && allowedIn(sandbox).every((one) => namedMocks(options).includes(one));
   const isConfined = async () => allowsOnlyMocks && blockNotes(given).length === 0 && (await sandboxProblem()) === null;
   return async (started) => {
@@ -110,6 +114,8 @@ function databaseCheck(given: Given, { files, stack }: Project, options: InitOpt
     hasPassed ||= isPostgresAssumed && (await isConfined()) && (await usesRedis(started, signal));
     if (hasPassed) return;
     const [file] = await sqliteFilesIn(started.directory ?? files.directory, performance.timeOrigin);
+    hasPassed = isRunning && namesNoDatabase && file === undefined && (await isConfined());
+    if (hasPassed) return;
     // Gives no advice here. The sandbox's blocks are added to the failure later, and explain more.
     if (blockNotes(given).length > 0) throw new UnseenDatabase(isRunning, file);
     const ways = [FROM_A_VARIABLE, ...(migrate === undefined ? [OR_MIGRATE] : []), OR_SKIP];

@@ -140,6 +140,7 @@ function started(options: InitOptions, partial: PartialFile | null, service: Ser
     chosen: {
       env: defined({ ...given, ...(isDrafted && { DATABASE_URL: undefined }) }),
       steps: defined({ migrate, prepare }),
+      mocks: options.dependency ?? [],
     },
     isPostgresAssumed,
     isDatabaseUrlGiven: "DATABASE_URL" in given && !isPostgresAssumed,

@@ -17,6 +17,11 @@ test.each<[boolean, keyof typeof MANIFESTS, string, string?]>([
   [false, "server.js", "if (process.env.HOOK_URL) await fetch(process.env.HOOK_URL);"],
   [false, "server.js", "const url = process.env.HOOK_URL;\nif (!url) return;", "HOOK_URL="],
   [false, "server.js", 'const url = process.env.HOOK_URL ?? "";', "HOOK_URL="],
+  [false, "server.js", "fetch(process.env.HOOK_URL?.trim() || own);"],
+  [false, "main.py", 'post(os.environ.get("HOOK_URL").strip() or own)'],
+  [false, "server.js", "parseBool(\n  process.env.HOOK_URL,\n  false,\n);"],
+  [true, "server.js", 'const USUAL = "https://hooks.example";\nfetch(process.env.HOOK_URL?.trim() || USUAL);'],
+  [true, "server.js", 'process.env.HOOK_URL ||= "https://hooks.example";'],
   [false, "main.go", 'URL string `json:"url" envconfig:"HOOK_URL"`'],
   [true, "main.go", 'URL string `env:"HOOK_URL,required"`'],
   [true, "main.go", 'URL string `env:"HOOK_URL"`\nif c.Hook.URL == "" {\n log.Fatal("no")\n}'],
@@ -40,3 +45,9 @@ test.each<[boolean, keyof typeof MANIFESTS, string, string?]>([
     expect(variables.some(({ name }) => name === "HOOK_URL")).toBe(isSet);
   },
 );
+
+test("neither a boolean nor the service's own public address is offered a mock", async () => {
+  const code = 'parseBool(env.PLAIN_URL);\nshow(env.SHOP_HTTP_PUBLIC_URL || "http://localhost:3000");';
+  const project = projectAt(await temporaryFiles({ ...MANIFESTS["server.js"], "server.js": code }));
+  expect(JSON.stringify(startOf(project, project.stack ?? expect.unreachable(), []))).not.toContain("${dependency.");
+});

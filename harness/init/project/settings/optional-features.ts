@@ -47,7 +47,8 @@ export function optionalAddresses(
  * because `variablesFor` skips them.
  */
 export function emptyAddresses(known: readonly Variable[], reads: readonly Read[], assignments: readonly Assignment[]) {
-  const filled = [...known, ...reads.filter(({ fallback }) => fallback), ...assignments.filter(({ value }) => value)];
+  const settled = reads.filter(({ fallback, isSwitch }) => fallback || isSwitch);
+  const filled = [...known, ...settled, ...assignments.filter(({ value }) => value)];
   const empty = [...reads, ...assignments].filter(
     ({ name }) => ADDRESS_NAME.test(name) && !filled.some((one) => one.name === name),
   );

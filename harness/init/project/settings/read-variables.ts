@@ -14,10 +14,14 @@ export interface Read {
 }
 
 const NAME = "([A-Z][A-Z0-9_]+)";
-/** Matches the default after a variable name: a second argument, or an operator such as `??`. */
-const FALLBACK = `(\\s*(?:,|[\\])]*\\s*(?:\\?\\?|\\|\\||or ))\\s*(?:default\\s*=\\s*)?(?:["'\`]([^"'\`\\n]*))?)?`;
+/** Matches an operator such as `??` or `||=`, also after calls such as `?.trim()`. */
+const OR_ELSE = `(?:\\??\\.\\w+\\(\\))*\\s*(?:(?:\\?\\?|\\|\\|)=?|or )`;
+/** Matches a default. Its groups are the text of a literal, and the name of a constant. */
+const DEFAULT = `\\s*(?:["'\`]([^"'\`\\n]*)|(\\w+)\\b(?![.[(]))?`;
+/** Matches the default after a variable name: a second argument, or an operator. */
+const FALLBACK = `(\\s*(?:,|[\\])]*${OR_ELSE})\\s*(?:default\\s*=)?${DEFAULT})?`;
 const READS = [
-  `\\benv\\.${NAME}\\b(\\s*(?:\\?\\?|\\|\\|)\\s*(?:["'\`]([^"'\`\\n]*))?)?`,
+  `\\benv\\.${NAME}\\b(${OR_ELSE}${DEFAULT})?`,
   `(?:env\\w*(?:\\.\\w+)?|config\\w*(?:\\.get\\w*)?|viper\\.\\w+)(?:<\\w+>)?[[(]\\s*["']${NAME}["']${FALLBACK}`,
 ].map((source) => new RegExp(source, "gi"));
 /** Matches variables that are declared in Go struct tags, or in a zod, Joi, or envalid schema. */
@@ -48,7 +52,10 @@ export function readVariables(files: ProjectFiles): readonly Read[] {
       : [...READS, ...DECLARED];
     const matched = patterns
       .flatMap((pattern) => [...text.matchAll(pattern)])
-      .map(([, name = "", hasFallback, fallback = ""]) => ({ name, fallback: hasFallback ? fallback : undefined }));
+      .map(([, name = "", hasFallback, literal, constant]) => ({
+        name,
+        fallback: hasFallback ? (literal ?? urlOf(constant, text)) : undefined,
+      }));
     return [
       ...matched.filter(({ name }) => name === name.toUpperCase()),
       ...destructured(text),
@@ -65,10 +72,17 @@ export function readVariables(files: ProjectFiles): readonly Read[] {
   return [...new Map([...viperReads(files), ...marked].map((read) => [read.name, read])).values()];
 }
 
-/** Matches `NAME === "true"`, `env.bool("NAME")`, `name: bool =`, and a Go field of that type. */
+/** The URL in a constant of this file, or an empty string. A variable with such a default needs a mock. */
+function urlOf(constant: string | undefined, text: string): string {
+  const [, url = ""] = (constant && new RegExp(`\\b${constant}(?:: \\w+)? = ["'](https?://[^"']+)`).exec(text)) || [];
+  return url;
+}
+
+/** Matches `NAME === "true"`, `env.bool("NAME")`, `parseBool(env.NAME)`, `name: bool =`, and a Go field of that type. */
 function readsBoolean(name: string, text: string): boolean {
   const after = `["'\\])]* ?===? ?["']true["']|: (bool =|(\\w+\\.)+boolean\\()`;
-  return new RegExp(`\\b${name}(${after})|bool(ean)?(\\(| +\`\\w+:)["']${name}["',]`, "i").test(text);
+  const parsed = `(parse|to|as)_?bool(ean)?\\(\\s*[\\w.]+[.[(]["']?${name}\\b`;
+  return new RegExp(`\\b${name}(${after})|bool(ean)?(\\(| +\`\\w+:)["']${name}["',]|${parsed}`, "i").test(text);
 }
 
 /**

@@ -46,7 +46,7 @@ const TELEMETRY = /SENTRY|OTEL|DATADOG|^DD_|NEW_?RELIC|POSTHOG|HONEYCOMB|BUGSNAG
  * a mock's address differs per replica.
  */
 const SHOWN =
-  /(^|_)(CORS|ORIGINS?|ALLOWED_HOSTS|ISSUER|AUDIENCE|DOMAIN|FRONT(END)?)(_|$)|(^|_)(CALLBACK|REDIRECT|SUCCESS|CANCEL|RETURN)_UR[LI]$|^((APP|WEB|SITE|PUBLIC|CLIENT|SERVER|BASE|HOST)_)*UR[LI]$/;
+  /(^|_)(CORS|ORIGINS?|ALLOWED_HOSTS|ISSUER|AUDIENCE|DOMAIN|FRONT(END)?)(_|$)|(^|_)(CALLBACK|REDIRECT|SUCCESS|CANCEL|RETURN|(HTTP|APP|SERVER|WEBHOOK)_PUBLIC(_BASE)?)_UR[LI]$|^((APP|WEB|SITE|PUBLIC|CLIENT|SERVER|BASE|HOST)_)*UR[LI]$/;
 /**
  * Secrets that the service may require. Any other variable without a value stays unset, because a value may enable a
  * feature.
