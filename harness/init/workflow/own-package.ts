@@ -18,6 +18,7 @@ import { isWithin } from "../../service/sandbox/paths.ts";
 import { valueIn } from "../../target-file/file-value.ts";
 import { bundledFoldersIn } from "./bundled-packages.ts";
 import type { CiProject } from "./ci-project.ts";
+import { DEPENDENCY_LISTS, LOCK_ENTRY, publicUrlOf } from "./installed-clone.ts";
 
 export type PackageSource =
   /** The project's package.json lists Idemproof. `isLocal` means that it does so by a path outside the repository. */
@@ -28,8 +29,6 @@ export type PackageSource =
 /** Relative to the root of the repository. */
 export const TARBALL = ".github/idemproof.tgz";
 
-/** Matches only URLs without a user, a password, or a query, which may be secrets. */
-const PUBLIC_URL = /^(git\+)?https:\/\/(?!localhost|127\.)[^@?\s]+$/;
 /** Folders that runs of the examples leave in an installed package. */
 const LEFT_OUT = ["node_modules", ".venv", "__pycache__"];
 
@@ -43,14 +42,15 @@ export function packageSourceOf(project: CiProject, installed = packageRoot): Pa
     () => JSON.parse(readFileSync(join(installed, "..", ".package-lock.json"), "utf8")),
     null,
   );
-  const url = valueIn(lock, ["packages", "node_modules/idemproof", "resolved"]);
-  return typeof url === "string" && PUBLIC_URL.test(url) ? { kind: "url", url } : { kind: "tarball" };
+  const resolved = valueIn(lock, [...LOCK_ENTRY, "resolved"]);
+  const url = typeof resolved === "string" && publicUrlOf(resolved);
+  return url ? { kind: "url", url } : { kind: "tarball" };
 }
 
 /** The entry for Idemproof in the project's package.json. */
 export function listedSpecOf(project: CiProject): string | undefined {
   const manifest: unknown = orElse(() => JSON.parse(project.read("package.json")), null);
-  const listed = ["devDependencies", "dependencies"].map((key) => valueIn(manifest, [key, "idemproof"])).find(Boolean);
+  const listed = DEPENDENCY_LISTS.map((key) => valueIn(manifest, [key, "idemproof"])).find(Boolean);
   return typeof listed === "string" ? listed : undefined;
 }
 

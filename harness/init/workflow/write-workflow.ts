@@ -11,6 +11,7 @@ import { shellWord } from "../../core/shell-word.ts";
 import { TOOL_LIMIT } from "../../service/machine/program.ts";
 import { hasSubmodules } from "./checkout-step.ts";
 import type { CiProject } from "./ci-project.ts";
+import { installedCloneOf, publicUrlOf, replaceClone } from "./installed-clone.ts";
 import { jobNeeds } from "./job-needs.ts";
 import { type PackageSource, packageSourceOf, packOwnPackage, TARBALL } from "./own-package.ts";
 import { gateWorkflow, nightlyWorkflow } from "./workflow.ts";
@@ -42,20 +43,34 @@ export async function writeWorkflow(project: CiProject): Promise<readonly string
   ];
 }
 
-async function provide(source: PackageSource, { root }: CiProject): Promise<readonly string[]> {
+const MOVED = "package.json and package-lock.json now take Idemproof from";
+
+/** Call this before the workflows are built, because their install step depends on package.json. */
+async function provide(source: PackageSource, project: CiProject): Promise<readonly string[]> {
   if (source.kind === "url") return [`the workflow installs Idemproof from ${source.url}, without credentials`];
   if (source.kind === "dependency" && !source.isLocal) return [];
-  const tarball = relative(".", join(root, TARBALL));
+  const clone = source.kind === "dependency" ? installedCloneOf(project) : undefined;
+  const url = clone && publicUrlOf(clone);
+  if (url) {
+    replaceClone(project, { url });
+    return [
+      `${MOVED} your clone's remote, ${url}: commit both`,
+      "CI has no credentials for that remote. If it is private, install and commit the file that `npm pack` writes in the clone",
+    ];
+  }
+  const archive = join(project.root, TARBALL);
+  const tarball = relative(".", archive);
   await packOwnPackage(tarball);
+  if (clone) replaceClone(project, { archive });
   const isIgnored = spawnSync("git", ["check-ignore", "--quiet", tarball], TOOL_LIMIT).status === 0;
   const commit = isIgnored
     ? `git ignores it, so commit it with: git add --force ${shellWord(tarball)}`
     : "commit it too";
-  const install = `npm install --save-dev ${shellWord(`./${tarball}`)}`;
+  const ofManifest = clone
+    ? `${MOVED} that file: commit both`
+    : `package.json takes Idemproof from this machine. Let your package manager install ${shellWord(`./${tarball}`)} instead`;
   return [
     `wrote ${tarball}, because CI cannot reach the Idemproof on this machine; ${commit}`,
-    ...(source.kind === "dependency"
-      ? [`package.json takes Idemproof from this machine. Change that: ${install}`]
-      : []),
+    ...(source.kind === "dependency" ? [ofManifest] : []),
   ];
 }
