@@ -31,7 +31,13 @@ export function publicUrlOf(resolved: string): string | undefined {
   const [, clone, commit] = OF_CLONE.exec(resolved) ?? [];
   if (clone === undefined || commit === undefined) return PUBLIC_URL.test(resolved) ? resolved : undefined;
   const git = (...words: readonly string[]): string =>
-    orElse(() => spawnSync("git", ["-C", fileURLToPath(clone), ...words], TOOL_LIMIT).stdout.toString().trim(), "");
+    orElse(
+      () =>
+        spawnSync("git", ["-C", fileURLToPath(clone), ...words], TOOL_LIMIT)
+          .stdout.toString()
+          .trim(),
+      "",
+    );
   return git("remote")
     .split("\n")
     .filter((remote) => git("for-each-ref", "--contains", commit, `refs/remotes/${remote}`) !== "")
