@@ -81,6 +81,14 @@ test("failures that pass through one changed line are one failure, which names t
   expect(annotationsOf(compared([], branch, [9]))).toEqual([expect.stringContaining("::error file=app.js,line=9,")]);
 });
 
+test("a failure names a changed line of its route, even if its trial has ended before that line", () => {
+  const saved: PlainStep = { kind: "write", text: "insert into keys", places: ["keys"], source: at(40) };
+  const routes = [raced("POST /a", "tips", 2, [5]), raced("POST /b", "fees", 2, [6])];
+  const branch = routes.map((one) => ({ ...one, plainSteps: [...(one.plainSteps ?? []), saved] }));
+  expect(findingsIn(compared([], branch, [40]))).toMatchObject([{ code: at(40), routes: ["POST /a", "POST /b"] }]);
+  expect(findingsIn(compared([], branch, [5, 40])).map(({ code }) => code?.[0]?.line)).toEqual([5, 40]);
+});
+
 test("a failure whose repair is that of an old bug does not lead the failures of a changed line", () => {
   const old = raced("POST /a", "tips", 2, [9]);
   const once = [row("tips"), row("mails")];

@@ -35,10 +35,14 @@ export function withRecordedCode(judgement: Judgement, { target, secrets, journa
   return { ...judgement, history: { ...history, code } };
 }
 
-/** With `--against`: the changed lines in the traces of trials. A new failure names one of them. */
+/** With `--against`: the changed lines in the traces of trials and of plain requests. A new failure names one of them. */
 export function changedLinesOf({ history }: Judgement, since: Pick<Since, "isChanged"> | undefined): SourceLine[] {
-  const trials: readonly ConfirmedTrial[] = routeGroupsIn(history.scenarios).flatMap((group) => group.trials);
-  const lines = trials.flatMap(({ trace }) => trace?.steps.flatMap(({ source = [] }) => source) ?? []);
+  const groups = routeGroupsIn(history.scenarios);
+  const trials: readonly ConfirmedTrial[] = groups.flatMap((group) => group.trials);
+  const lines = [
+    ...trials.flatMap(({ trace }) => trace?.steps ?? []),
+    ...groups.flatMap(({ facts }) => facts.plainSteps ?? []),
+  ].flatMap(({ source = [] }) => source);
   return firstOfEach(lines, lineText).flatMap(({ file, line }) =>
     since?.isChanged?.({ file, line }) ? { file, line } : [],
   );

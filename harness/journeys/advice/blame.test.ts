@@ -60,6 +60,15 @@ test("a read under a lock that both take is not blamed, and the race has its ste
   expect(finding?.steps?.join()).toContain(WRITE);
 });
 
+test("such a race in a timed job names its write, with the callers that lead to the job's own file", () => {
+  const source = [
+    { file: "ledger.js", line: 3 },
+    { file: "expire.js", line: 9 },
+  ];
+  const statements = raced([{ text: "select pg_advisory_lock(?)", kind: "write" }, READ], [{ text: WRITE, source }]);
+  expect(findingsIn({ ...LOST, route: "JOB polls of wallets", statements })[0]?.code).toEqual(source);
+});
+
 test("the read of each user's own row is not blamed", () => {
   const basket = { text: "select * from baskets where owner = ?", isOwn: true };
   const writes = ["update baskets set status = ?", "update wallets set n = n + ?", INSERT];

@@ -60,11 +60,15 @@ export function asOldFailure(one: Listed): Listed {
     : withSource(one, sourceOfEffect(one.group.facts.plainSteps, one.route.places[0]));
 }
 
-/** The first changed line, with its callers. The steps that the failures blame come first, and then those that do harm. */
+/**
+ * The first changed line, with its callers. The steps that the failures blame come first, and then those that do harm.
+ * Last come the steps of the request without a fault, because a fault may have kept the changed line from running.
+ */
 function changedSource(members: readonly Listed[], changed: ReadonlySet<string>): Source | undefined {
   const sources = [
     ...members.flatMap(({ reported: { route, advice } }) => [route?.source, route?.atFault?.source, advice?.source]),
     ...members.flatMap(({ effects, deeds }) => [...effects, ...deeds].map(({ step }) => step.source)),
+    ...members.flatMap(({ group }) => group.facts.plainSteps?.map(({ source }) => source) ?? []),
   ];
   const isChanged = (line: SourceLine): boolean => changed.has(lineText(line));
   const source = sources.find((one) => one?.some(isChanged));

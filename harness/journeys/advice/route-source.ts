@@ -1,18 +1,21 @@
 /** Finds the line in the service's source code to show for a failed trial. */
 import type { Source } from "../../core/source-line.ts";
+import { isJobName } from "../../model/run/timed-job.ts";
 import { type Deed, isAt, isCall, isLasting, isStatement, isWrite, placeOf } from "../../report/trace/timeline.ts";
 import { ignoredErrorIn } from "./ignored-error.ts";
 import type { Repair, Seen } from "./repairs/seen.ts";
 
 /**
  * A race has a line only with a repair, and so has a repeat that is refused but takes effect. The last write shows the
- * harm, but the defect is in some check before it.
+ * harm, but the defect is in some check before it. A timed job always gets a line, because it has no path by which the
+ * user could find its code.
  */
 export function routeSource(seen: Seen, repair: Repair | undefined): Source | undefined {
   const { route, violation, trial } = seen;
   const isRefusedLate =
     route.disturbance === "repeat" && violation.harm === "twice" && trial.end.responses.at(-1)?.reading === "refusal";
-  const isUnexplained = (route.disturbance === "race" || isRefusedLate) && repair === undefined && !violation.rule;
+  const mayMislead = (route.disturbance === "race" || isRefusedLate) && !isJobName(route.name);
+  const isUnexplained = mayMislead && repair === undefined && !violation.rule;
   // Among several wrong calls, the line belongs to the one that the headline names.
   const worst = route.places.slice(0, 1);
   const places = seen.effects.some((one) => isCall(one) && isAt(one, worst)) ? worst : route.places;
