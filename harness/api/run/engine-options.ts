@@ -18,6 +18,7 @@ import { type SizeOptions, sizeArguments } from "./run-size.ts";
 export interface EngineChoices extends SizeOptions, EnvironmentChoices {
   readonly timeoutMs?: number | undefined;
   readonly allowHost?: readonly string[];
+  readonly against?: string | undefined;
 }
 
 type Setting = Pick<RunOptions, "size" | "directory" | "signal" | "progress">;
@@ -36,6 +37,7 @@ export function engineOptionsOf(
     ...(source === null ? [NO_FILE] : sourceArguments(source)),
     ...sizeArguments(choices),
     ...environmentArguments(choices),
+    ...(choices.against === undefined ? [] : ["--against", choices.against]),
   ];
   const options: RunOptions = {
     size,
