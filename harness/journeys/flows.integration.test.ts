@@ -21,10 +21,10 @@ async function run(files: Record<string, string>, ...routes: string[]) {
 test("flows that trust their early step fail, also in a replay, and shorter-flow-failed spares the longer ones", async () => {
   const { violations, directory, stdout } = await run(flowsProject(false));
   expect(Object.fromEntries(violations.map(({ route }) => [route?.name, route?.problem]))).toEqual({
-    "POST /checkout": "two customers both succeed after PUT /cart, although there is enough for only one",
-    "POST /visits": "two customers get the same visits.slot after GET /slots",
-    "POST /bills": "two customers get the same bills.number after GET /bills/next",
-    "POST /bills/:id/issue": "two customers get the same bills.number after GET /bills/next",
+    "POST /checkout": "two clients both succeed after PUT /cart, although only one does if they take turns",
+    "POST /visits": "two clients get the same visits.slot after GET /slots",
+    "POST /bills": "two clients get the same bills.number after GET /bills/next",
+    "POST /bills/:id/issue": "two clients get the same bills.number after GET /bills/next",
   });
   expect(stdout).toContain("shorter-flow-failed");
   // The service itself never refuses an enrolment, so it may allow more than its places.
@@ -42,7 +42,7 @@ test("a flow that only raises a question fails after the answer", async () => {
     "/enrol",
   );
   expect(violations.map(({ route }) => route?.problem)).toEqual([
-    "two customers both succeed after GET /courses/:id, although there is enough for only one",
+    "two clients both succeed after GET /courses/:id, although only one does if they take turns",
   ]);
 });
 
@@ -61,7 +61,7 @@ test("a waiting list, a lost discount, a refusal, a later refusal, and an optimi
   const { violations, stdout } = await run(flowsProject(true));
   expect(violations).toEqual([]);
   expect(stdout).toContain("a whole second flow with 29 more rows in enrolments");
-  expect(stdout).not.toMatch(/second customer did not run|staleRead/);
+  expect(stdout).not.toMatch(/second client did not run|staleRead/);
 });
 
 test("broken flows whose fields have unknown names get no tick", async () => {

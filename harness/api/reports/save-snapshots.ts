@@ -82,7 +82,7 @@ export async function saveSnapshots(
         : []),
       ...new Set(
         objects.flatMap(({ object, hasLostGuard }) =>
-          hasLostGuard ? `a step of ${object} does more than before, or has lost its booking, so its lines stay` : [],
+          hasLostGuard ? `a step of ${object} does more or less than before, so its lines stay` : [],
         ),
       ),
       ...[...asked].map((route) => `a question about the repeat of ${route} is open, so its line stays`),

@@ -33,7 +33,8 @@ export function withKeysAt(given: Given, hasKeys: (dependency: string) => boolea
       reasons: { ...given.reasons, ...Object.fromEntries(reasons) },
     },
     notes: names.map(
-      (name) => `calls carry an ${GUESSED_KEY.header}, so the file guesses that ${name} honours keys. ${advice}`,
+      (name) =>
+        `a call or your code has the header ${GUESSED_KEY.header}, so the file guesses that ${name} honours keys. ${advice}`,
     ),
   };
 }

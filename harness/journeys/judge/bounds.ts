@@ -34,8 +34,8 @@ export function breachIn({ end }: RouteTrial): Anomaly | null {
 function findingOfFlows(flows: FlowEnd): Anomaly | null {
   const actual = breachOfFlows(flows);
   const { interleaved, inTurn } = flows.booked;
-  const right = interleaved > inTurn ? `${inTurn} of the 2 customers served` : "different values";
-  const expected = `${right}, as when one customer finishes before the other starts`;
+  const right = interleaved > inTurn ? `${inTurn} of the 2 clients served` : "different values";
+  const expected = `${right}, as when one client finishes before the other starts`;
   return actual === undefined ? null : { kind: "extra-effect", told: "success", work: "surplus", actual, expected };
 }
 
@@ -51,7 +51,7 @@ export function boundQuestions(groups: readonly RouteGroup[]): readonly Question
         message: `${facts.route}: ${asked.breach}. Is that a bug?`,
         choices: [
           { when: "if that is a bug, to fail the run", line: answerLine(facts, setting, strict) },
-          { when: "if you intend that", line: answerLine(facts, setting, lenient) },
+          { when: "if you intend that, to let it pass", line: answerLine(facts, setting, lenient) },
         ],
       };
     }),

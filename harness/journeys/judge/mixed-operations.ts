@@ -161,7 +161,7 @@ function bookedWithoutCall({ group, trial }: Comparison): Anomaly | null {
     told: "success",
     work: "lacking",
     actual: `two requests with different keys are both stored, and ${lost.change.place} takes effect only for the first`,
-    expected: "one effect at the provider for each booking",
+    expected: "one effect at the provider for each stored amount",
   };
 }
 

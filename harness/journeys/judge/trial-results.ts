@@ -98,7 +98,8 @@ function ofLevel({ facts }: RouteGroup, assessment: Assessment): TrialResult {
   if (!isWrong(assessment) && assessment.response?.rule === "key-in-field")
     return {
       state: "limit",
-      reason: "another payload gets a success, and the key may name an object. If it is a key, answer `once`",
+      reason:
+        "a used key gets a success with another payload. That is right if the key is the id of an object. If it is an idempotency key, set the route to `once` in the snapshot",
     };
   if (!isWrong(assessment) && assessment.differences.some(({ rule }) => rule === SECOND_CALL.rule))
     return { state: "limit", reason: "a retry makes its call again, as a plain repeat does. `once` forbids that" };

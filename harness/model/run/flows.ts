@@ -55,11 +55,14 @@ export interface FlowEnd {
   readonly early: string;
 }
 
-/** Describes the defect that interleaving two customers' requests has shown. Returns undefined if there is none. */
+/**
+ * Describes the defect that interleaving two customers' requests has shown. Returns undefined if there is none. The
+ * text says "clients", because both flows may be those of one user.
+ */
 export function breachOfFlows({ booked, doubled, refusedLaterBy, early }: FlowEnd): string | undefined {
   if (refusedLaterBy !== undefined) return undefined;
   if (booked.interleaved > booked.inTurn)
-    return `two customers both succeed after ${early}, although there is enough for only one`;
-  if (doubled.length > 0) return `two customers get the same ${doubled.join(" and ")} after ${early}`;
+    return `two clients both succeed after ${early}, although only one does if they take turns`;
+  if (doubled.length > 0) return `two clients get the same ${doubled.join(" and ")} after ${early}`;
   return undefined;
 }

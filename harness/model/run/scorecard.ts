@@ -15,7 +15,7 @@ export const SITUATIONS = {
   races: { title: "races", meaning: "The request races with other requests, or events come in another order" },
   errors: { title: "errors", meaning: "A statement or a call fails, or a response is lost, and the client retries" },
   crash: { title: "crash", meaning: "A process or the database is killed, and the client retries" },
-  lease: { title: "lease", meaning: "A lease or a lock expires while its owner is paused" },
+  lease: { title: "lease", meaning: "The request stalls after a commit, so that any lease or lock expires" },
   expiry: { title: "expiry", meaning: "The key grows old, the cleanup runs, and the request comes again" },
 } as const;
 

@@ -111,7 +111,7 @@ export const targetSchema = z
       .record(z.string(), z.string())
       .optional()
       .describe(
-        "New code that may stay untested. A run with `--since` names such code in a question. Copy each name here, with `accepted` or your reason as its value",
+        "New code that may stay untested. A run with `--against` or `--since` names such code in a question. Copy each name here, with `accepted` or your reason as its value",
       ),
     data: data
       .optional()

@@ -9,8 +9,13 @@ import { fewNames } from "./few-names.ts";
 const OBJECTS_NAMED_MAX = 4;
 const DIFFERENCES_SHOWN_MAX = 3;
 
-const DOES = { books: "books", runs: "changes data", ignored: "is ignored", refused: "is refused" };
-const DID = { books: "booked", runs: "no booking", ignored: "ignored", refused: "refused" };
+const DOES = {
+  books: "moves an amount or calls a provider",
+  runs: "changes data",
+  ignored: "is ignored",
+  refused: "is refused",
+};
+const DID = { books: "an amount or a call", runs: "no amount or call", ignored: "ignored", refused: "refused" };
 
 /** One line for all objects, and then the first differences from the snapshot that fail nothing. */
 export function stateLines({ objects = [] }: Report): readonly string[] {

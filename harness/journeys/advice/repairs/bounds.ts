@@ -9,7 +9,7 @@ import type { Repair, Seen } from "./seen.ts";
 const REPAIRS = {
   savedState: {
     id: "restore-guard",
-    title: "check the state and the limit of the object before this step books",
+    title: "check the state and the limit of the object before this step takes effect",
     text: "This step had no such effect here when the snapshot was written. Look for a condition, a sum, or a unique index that has changed since.",
   },
   otherOperation: {
@@ -20,7 +20,7 @@ const REPAIRS = {
   secondUse: {
     id: "finish-object-once",
     title: "let the object, and not the key, decide whether the work is done",
-    text: "Update the object only where it still has its old state, or store its id under a unique index.\nBook and call only if that has changed a row, on each route that finishes the object.",
+    text: "Update the object only where it still has its old state, or store its id under a unique index.\nMove the amount and make the call only if that has changed a row, on each route that finishes the object.",
   },
   equalEffects: {
     id: "remove-second-step",

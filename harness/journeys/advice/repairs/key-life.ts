@@ -23,7 +23,7 @@ const REPAIRS = {
   decline: {
     id: "store-the-decline",
     title: "replay a decline as the final response",
-    text: "Check the provider's response before you book the payment. Store a decline with its status, and send it to every retry.",
+    text: "Check the provider's response before you store the payment. Store a decline with its status, and send it to every retry.",
   },
   disconnect: {
     id: "survive-disconnect",

@@ -9,6 +9,7 @@ import { isCode } from "../syntax/languages.ts";
  * keep a separate map only in memory, where we cannot read it.
  */
 const MAP_ADVICE = "without a source map. Let the compiler inline one, as `inlineSourceMap` in tsconfig.json does";
+const HOOK_ADVICE = "It sees that only in Node.js and Python, if your start command keeps NODE_OPTIONS and PYTHONPATH";
 
 /** Selects the requests for a changed file that the service loads or may import. */
 export function concernsOfCode(file: string, evidence: Evidence): readonly Concern[] {
@@ -24,9 +25,12 @@ export function concernsOfCode(file: string, evidence: Evidence): readonly Conce
 export function concernsOfUncovered(file: string, evidence: Evidence): readonly Concern[] {
   const { runs, coverage } = evidence;
   const [output] = isCode(file) && !runs.loadedFiles.has(file) ? runs.outputs : [];
-  const [silent = "route"] = coverage.silentProcesses;
+  const [silent] = coverage.silentProcesses;
+  const unseen = silent
+    ? `and Idemproof cannot see which code ${silent} runs. ${HOOK_ADVICE}`
+    : "and Idemproof saw none of the code that the route runs";
   const withoutMap = (compiled: string): string => `and it runs ${compiled} ${MAP_ADVICE}`;
-  const tie = output ? withoutMap(output) : `and the ${silent} reports no coverage`;
+  const tie = output ? withoutMap(output) : unseen;
   return [
     { change: file, requests: runs.uncovered, tie },
     ...outputsOf(file, evidence).map((one) => ({

@@ -20,7 +20,7 @@ function placeOf({ wrong, place }: Defect): string | undefined {
 
 export function defectText(defect: Defect, places = placeOf(defect)): string {
   const { invariant, scenario, operation, place, cause, trial, differs } = defect;
-  if (trial !== undefined) return `${operation}: wrong ${places} after ${trial}`;
+  if (trial !== undefined) return `${operation}: ${trial} gives a wrong result (${places})`;
   if (place !== undefined) return `${operation}, at ${place}${cause === undefined ? "" : ` (${cause})`}`;
   return `${invariant} in ${scenario}${operation === undefined ? "" : `, ${operation}`}${differs ? ` (${differs})` : ""}`;
 }

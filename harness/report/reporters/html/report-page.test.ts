@@ -1,5 +1,6 @@
 import { createHash } from "node:crypto";
 import { h } from "preact";
+import { renderToString } from "preact-render-to-string";
 import { expect, test } from "vitest";
 import { reportOf } from "../../../api/reports/run-report.ts";
 import { answer, effect, HistorySketch } from "../../../dev/testing/history-builder.ts";
@@ -8,6 +9,7 @@ import { invariants } from "../../../operations/judge/invariants/list.ts";
 import { judge } from "../../../operations/judge/judge.ts";
 import { excerptsOf } from "../../../operations/report/failures/make-excerpt.ts";
 import { documentOf } from "./document.tsx";
+import { Repair } from "./failures/repair.tsx";
 import { htmlReport } from "./report-page.tsx";
 
 function pageOf(sketch: HistorySketch): string {
@@ -29,6 +31,18 @@ test("a page names the harm, the requests that raced, the repair, and the comman
   expect(page).toContain("Repair: let only one of several concurrent duplicates do the work");
   expect(page).toContain("idemproof run --seed 1 --only tested");
   expect(page).toContain('id="at-most-one-effect.1"');
+});
+
+test("a repair without facts has no empty line for its evidence", () => {
+  const [violation] = reportOf(judge(historyOf(twice().events()), invariants)).invariants.flatMap(
+    (one) => one.violations,
+  );
+  const pageWith = (facts: string[]): string => {
+    const advice = { id: "a", title: "b", text: "c", code: "", facts };
+    return violation ? renderToString(h(Repair, { violation: { ...violation, advice }, Heading: "h2" })) : "";
+  };
+  expect(pageWith(["Both read first."])).toContain("Evidence:");
+  expect(pageWith([])).not.toContain("Evidence:");
 });
 
 test("a refused key is shown beside the key that it was confused with, and its response is marked", () => {

@@ -74,12 +74,12 @@ export function few(texts: Lines, most: number, noun: string): Lines {
 function crossLines(report: Report, finding: NumberedFinding): Lines {
   if (!("failure" in finding)) return [];
   const { lead } = finding.failure;
-  const titles = cellsOfViolation(report, lead)
-    .slice(1)
-    .map((id) => SITUATIONS[id].title);
-  if (titles.length === 0) return [];
+  const [, ...followers] = cellsOfViolation(report, lead);
+  if (followers.length === 0) return [];
+  const titles = followers.map((id) => SITUATIONS[id].title);
+  const ofLease = followers.includes("lease") ? '. "lease" tests a long pause, even if the service has no lease' : "";
   return [
-    `note: failure ${finding.number} probably also causes the cross of ${lead.operation} under "${titles.join('", "')}"`,
+    `note: failure ${finding.number} probably also causes the cross of ${lead.operation} under "${titles.join('", "')}"${ofLease}`,
   ];
 }
 

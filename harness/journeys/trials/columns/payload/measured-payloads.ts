@@ -28,7 +28,10 @@ export async function tryOtherRequests(route: JourneyRoute, plans: readonly Tria
         message: `${request.route} ignores ${other} under a used \`${request.measuredKey}\`, and reports a success. Is that a bug?`,
         choices: [
           { when: "if that is a bug, to fail the run", line: answerLine(run.facts, "routes", "once") },
-          { when: "if the first request with that id wins", line: answerLine(run.facts, "routes", "once per key") },
+          {
+            when: "if the first request with that id wins, to let it pass",
+            line: answerLine(run.facts, "routes", "once per key"),
+          },
         ],
       });
     });

@@ -66,7 +66,7 @@ export const tryFlows: Phase = async (route, { isQuick }) => {
     const { hasFailed, problem, doubt } = rule ? {} : await tryFlow(route, flow, breaches);
     if (hasFailed) rule = HAS_FAILED;
     else if (problem)
-      candidates.leaveOpen(name, `the requests of a second customer did not run after ${flow.early.route}: ${problem}`);
+      candidates.leaveOpen(name, `the requests of a second client did not run after ${flow.early.route}: ${problem}`);
     else if (doubt) candidates.leaveOpen(name, `${doubt}. ${adviceFor(route)}`);
   }
   if (breaches[0] && !rule) askAbout(route, breaches[0]);
@@ -93,7 +93,7 @@ function askAbout(route: JourneyRoute, breach: string): void {
     message: `${facts.route}: ${breach}. Is that a bug?`,
     choices: [
       { when: "if that is a bug, to fail the run", line: answerLine(facts, "staleRead", strict) },
-      { when: "if you intend that", line: answerLine(facts, "staleRead", lenient) },
+      { when: "if you intend that, to let it pass", line: answerLine(facts, "staleRead", lenient) },
     ],
   });
 }

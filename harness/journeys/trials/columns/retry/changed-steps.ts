@@ -24,7 +24,12 @@ export interface Suspect extends Pick<BoundPlan, "bound" | "byDefault" | "answer
   readonly question?: Question;
 }
 
-const DID = { refused: "was refused", ignored: "changed nothing", runs: "booked nothing", books: "booked" };
+const DID = {
+  refused: "was refused",
+  ignored: "changed nothing",
+  runs: "moved no amount",
+  books: "moved an amount or called a provider",
+};
 
 export function lostGuards(route: JourneyRoute, { explorer, check, own }: Explored): readonly Suspect[] {
   const { run } = route;
@@ -80,7 +85,7 @@ export async function askAboutLostBooking(
         name: `${facts.route} with a lost booking`,
         changedRoute: facts.route,
         harms: ["lost"],
-        message: `${facts.route}: ${pastOf(step)}, and now succeeds without moving an amount or calling a provider. The client is told that work is done which may be missing. If you intend that, ${howToReplace(route, lines)}`,
+        message: `${facts.route}: ${pastOf(step)}, and now succeeds without doing so. The client is told that work is done which may be missing. If you intend that, ${howToReplace(route, lines)}`,
         choices: [],
       });
       return transition;
@@ -100,7 +105,8 @@ function presentOf({ transition, opening }: LostGuard, addedKind: string | undef
   if (move?.isCall || addedKind === "call") return `calls ${EFFECT}${again}`;
   if (addedKind) return `adds a row to ${EFFECT}`;
   if (move === undefined) return `changes ${EFFECT}`;
-  return `books ${move.amount === undefined ? "" : `${move.amount} `}at ${EFFECT}${again}`;
+  const amount = move.amount === undefined ? "" : ` of ${move.amount}`;
+  return `moves an amount${amount} in ${move.pattern.column === undefined ? "a row of " : ""}${EFFECT}${again}`;
 }
 
 function harmOf({ transition: { step, from }, opening }: LostGuard): string {

@@ -80,7 +80,7 @@ async function isConfirmed(
   // First wait without sending the request. The suspicious effect may come from an earlier request's slow job.
   const { changes } = (await route.baselines.of([], start, { isPatient: true })).trial.end;
   if (rest.bound.most === 0 && breachOf(rest.bound, changes)) {
-    const reason = "the job of an earlier step still books in that state, so a suspect booking was not judged";
+    const reason = "the job of an earlier step still has effects in that state, so a suspect effect was not judged";
     route.run.candidates.leaveOpen(route.run.candidateOf({ ...plan, ...rest }), reason);
     return false;
   }

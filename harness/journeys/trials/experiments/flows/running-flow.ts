@@ -79,7 +79,8 @@ export class RunningFlow {
     const sign = isLook ? this.#signOfNoRoom(step, response) : undefined;
     if (sign?.isClear)
       return { step, problem: `\`${sign.field}\` of ${step.route} shows no room`, isRefusal: true, isGuess: true };
-    if (sign) this.unread ??= `a flow books although \`${sign.field}\` of ${step.route} may show that there is no room`;
+    if (sign)
+      this.unread ??= `a flow succeeds although \`${sign.field}\` of ${step.route} may show that there is no room`;
     this.unread ??= copied;
     if (isLook) this.#noteRead(step, exchange);
     if (step === route.request) this.booking = this.#bookingOf(exchange);

@@ -119,7 +119,7 @@ function leaveLines(route: JourneyRoute, object: string, lines: readonly SavedSt
   const { candidates } = route.run;
   if (lines.length === 0 || route.service.target.updatesSnapshots) return;
   const name = { situation: "retry", id: `the ${LINES[kind]} of ${object}` } as const;
-  const fact = `saved states of ${object} were not replayed, because ${cause}. A step that books twice there would go unnoticed`;
+  const fact = `saved states of ${object} were not replayed, because ${cause}. A step that takes effect twice there would go unnoticed`;
   if (kind === "stricter") candidates.leaveOpen(name, `${fact}. If you intend that, run with --update-routes`);
   else
     candidates.leaveOpen(

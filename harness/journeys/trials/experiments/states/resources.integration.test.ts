@@ -49,7 +49,7 @@ test("other test data neither fails a saved line nor switches it off", { timeout
     "payouts with too little entries.amount",
     "enrol with too little courses.chairs",
   ])
-    expect(broken.output).toContain(`\`${step}\` was refused, and now books`);
+    expect(broken.output).toContain(`\`${step}\` was refused, and now moves an amount`);
 
   const snapshot = join(directory, "smoke.routes.yaml");
   const saved = await readFile(snapshot, "utf8");

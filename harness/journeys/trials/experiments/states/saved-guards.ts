@@ -91,7 +91,7 @@ export async function checkSaved(explorer: Explorer): Promise<SavedCheck> {
       else if (transition.outcome === "books" && (await mayHaveRunOut(explorer, line, transition)))
         unchecked.push({
           line,
-          cause: `\`${name}\` now books: ${MORE_STOCK}`,
+          cause: `\`${name}\` now takes effect: ${MORE_STOCK}`,
           kind: "misfit",
           actions: actionsIn([name]),
         });

@@ -89,7 +89,7 @@ export function runOf(transition: Transition, move: Move): readonly Transition[]
 }
 
 export function excessInWords(total: number, site: string, whole: number): string {
-  return `its bookings at ${EFFECT} add up to ${total}, although ${site} is ${whole}`;
+  return `its amounts in ${EFFECT} add up to ${total}, although ${site} is ${whole}`;
 }
 
 function afterFinish(

@@ -56,7 +56,9 @@ test("weakened guards fail against the snapshot, and harmless commits change non
 
   const broken = await run("void,sum,last,voucher", update);
   for (const step of ["pay", "refund", "repay", "checkout after a new setup"])
-    expect(broken.failures, broken.output).toMatch(new RegExp(`\`${step}[^\`]*\` was refused, and now books`));
+    expect(broken.failures, broken.output).toMatch(
+      new RegExp(`\`${step}[^\`]*\` was refused, and now moves an amount`),
+    );
   expect(broken.output).toMatch(/delete lines? \d[\d, ]* of smoke\.routes\.yaml/);
   expect(await snapshot()).toBe(saved);
   const again = await command("last", ["again"]);

@@ -11,13 +11,13 @@ interface RepairProps {
 }
 
 export function Repair({ violation: { advice, permit }, Heading }: RepairProps): VNode {
-  const facts = advice?.facts;
+  const facts = advice?.facts ?? [];
   return (
     <div>
       <Heading>{advice === undefined ? "No diagnosis" : `Repair: ${advice.title}`}</Heading>
       {advice?.code && <pre class="code">{advice.code}</pre>}
       {advice?.steps ? <List items={advice.steps} look="" Tag="ol" /> : <p>{advice?.text ?? NO_DIAGNOSIS}</p>}
-      {facts !== undefined && (
+      {facts.length > 0 && (
         <p>
           <strong>Evidence:</strong> {facts.join(" ")}
         </p>

@@ -22,7 +22,7 @@ const labelsIn = (page: string, tone: string) =>
 
 test.each([undefined, 8, 0])("a second refund that leads to state %s stands out, with the way to it", (to) => {
   const page = pageOf(orderStates({ mark: "failed", was: "refused", to }));
-  expect(page).toContain("After charge, ship, refund: “refund” books again");
+  expect(page).toContain("After charge, ship, refund: “refund” again moves an amount or calls a provider");
   expect(labelsIn(page, "failed")).toEqual([
     "refund again refunds.amount +60 calls POST /refunds at bank: 60 ✗ failure refused in the snapshot",
   ]);

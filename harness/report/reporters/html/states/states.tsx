@@ -95,10 +95,10 @@ function ObjectView({ object, name }: ObjectProps): VNode {
 
 /** The shortest way to a marked step, as text that also fits a narrow screen. */
 function Finding({ move, after }: { move: Move; after: readonly string[] }): VNode {
-  const again = move.way.some(({ route, outcome }) => route === move.route && outcome === move.outcome) ? " again" : "";
+  const again = move.way.some(({ route, outcome }) => route === move.route && outcome === move.outcome) ? "again " : "";
   return (
     <div class="finding">
-      <b class={move.mark}>{`${capitalized(stateName(after))}: “${move.name}” ${outcomeText(move)}${again}`}</b>
+      <b class={move.mark}>{`${capitalized(stateName(after))}: “${move.name}” ${again}${outcomeText(move)}`}</b>
       <ol>
         {[...move.way, move].map((one, index) => (
           <li key={index} class={one === move ? move.mark : undefined}>
