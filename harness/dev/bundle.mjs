@@ -17,9 +17,18 @@ const ENTRIES = {
 const SCENARIO_IMPORT = "import(__rewriteRelativeImportExtension(pathToFileURL(join(FOLDER, file)).href))";
 const SCENARIOS = "\0scenarios";
 
+/** Each entry point gets a bundle of its own, because shared parts would split the judge into 150 files. */
 export async function bundle() {
+  for (const [entry, name] of Object.entries(ENTRIES)) {
+    await bundleFrom(resolve(dirname(entry), name));
+    writeFileSync(entry, starterOf(entry, name));
+  }
+}
+
+/** @param {string} input */
+async function bundleFrom(input) {
   await build({
-    input: Object.entries(ENTRIES).map(([entry, name]) => resolve(dirname(entry), name)),
+    input,
     platform: "node",
     external: (name) => name !== SCENARIOS && !name.startsWith(".") && !isAbsolute(name),
     plugins: [
@@ -34,7 +43,6 @@ export async function bundle() {
     checks: { ineffectiveDynamicImport: false, pluginTimings: false },
     output: { dir: FOLDER, comments: false, keepNames: true, strictExecutionOrder: true },
   });
-  for (const [entry, name] of Object.entries(ENTRIES)) writeFileSync(entry, starterOf(entry, name));
 }
 
 /**

@@ -12,12 +12,14 @@ const WRITE_BYTES = 512 * 1024;
 /** The maximum number of UTF-8 bytes per UTF-16 code unit. */
 const UNIT_BYTES_MAX = 3;
 const NEWLINE = 0x0a;
+/** The buffers of closed journals. A load opens ten journals a second, and V8 frees such buffers late. */
+const spareBuffers: Buffer[] = [];
 
 export class Journal implements AsyncDisposable {
   readonly #file: LastingFile;
   readonly path: string;
   /** Lines that are not written yet. They are buffered as bytes, because the garbage collector would copy strings. */
-  readonly #waiting = Buffer.allocUnsafeSlow(WRITE_BYTES);
+  #waiting = spareBuffers.pop() ?? Buffer.allocUnsafeSlow(WRITE_BYTES);
   #waitingBytes = 0;
   readonly #listeners = new Set<(event: Event) => void>();
 
@@ -59,7 +61,7 @@ export class Journal implements AsyncDisposable {
     }
     const bytesMax = UNIT_BYTES_MAX * line.length + 1;
     if (this.#waitingBytes + bytesMax > WRITE_BYTES) this.#flush();
-    if (bytesMax > WRITE_BYTES) {
+    if (bytesMax > this.#waiting.length) {
       // Write an oversized line directly, such as the ground truth of a long run.
       this.#file.write(Buffer.from(`${line}\n`));
       return;
@@ -84,6 +86,8 @@ export class Journal implements AsyncDisposable {
 
   async [Symbol.asyncDispose](): Promise<void> {
     this.#flush();
+    if (this.#waiting.length > 0) spareBuffers.push(this.#waiting);
+    this.#waiting = Buffer.alloc(0);
     await this.#file[Symbol.asyncDispose]();
   }
 }

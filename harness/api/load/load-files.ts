@@ -7,8 +7,6 @@ import { loadMarkdown } from "../../load/report/load-markdown.ts";
 import { type LoadReport, loadSchema } from "../../load/report/load-report.ts";
 import { WINDOWS_FOLDER } from "../../load/traffic/windows.ts";
 import { writeReportFiles } from "../reports/report-files.ts";
-import { PAGE, saveReports } from "../reports/save-reports.ts";
-import { storedRun } from "../stored-run.ts";
 
 /** A load deletes these first, so that no result of an earlier load remains. */
 export const LOAD_FILES = ["load.json", "load.md", "load.html", WINDOWS_FOLDER, "logs"];
@@ -50,6 +48,11 @@ export async function checkWindowsAreOurs(directory: string): Promise<void> {
 export async function withEvidencePage(report: LoadReport, directory: string): Promise<LoadReport> {
   const history = report.violations[0]?.history ?? null;
   if (history === null) return report;
+  // Imports these only for a violation, because they are a third of the code that a load would have to parse.
+  const [{ PAGE, saveReports }, { storedRun }] = await Promise.all([
+    import("../reports/save-reports.ts"),
+    import("../stored-run.ts"),
+  ]);
   try {
     const stored = await storedRun(join(directory, history));
     // Skips operations without a key. The usual reports count keys, and have no repair for such an operation.

@@ -7,7 +7,6 @@ import type { Effect, GroundTruthReading } from "../../model/run/event.ts";
 import { GroundTruthProbe } from "../../operations/probes/ground-truth.ts";
 import type { FinishedSetup } from "../../operations/run/sending/operation-setups.ts";
 import { type RowRules, SetupRows } from "../../operations/run/sending/setup-rows.ts";
-import { accountAt } from "../../service/mocks/running-processor.ts";
 import { sqlAt } from "../../service/stores/list.ts";
 import { runPrefix, windowOf, windowPrefix } from "../traffic/markers.ts";
 import { narrowed, orNamedBy, type Queries, startsWithAny } from "./narrowed-query.ts";
@@ -176,4 +175,9 @@ export class EffectReader {
       isOurKey: () => false,
     }).read();
   }
+}
+
+/** Imports the mocks only for a load that reads the processor's account. */
+async function accountAt(url: string) {
+  return (await import("../../service/mocks/running-processor.ts")).accountAt(url);
 }

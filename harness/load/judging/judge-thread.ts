@@ -18,7 +18,7 @@ import type { JudgeSettings } from "./window-judge.ts";
  * Limits V8's young generation, where most objects of a window are collected. A soak test then needs as much memory as
  * a short load.
  */
-const YOUNG_GENERATION_MIB = 48;
+const YOUNG_GENERATION_MIB = 24;
 
 export class JudgeThread implements AsyncDisposable {
   readonly progress = new JudgeProgress();

@@ -1,5 +1,5 @@
 /** Publishes messages to the queues of a broker. */
-import { type ChannelModel, type ConfirmChannel, connect, type Message } from "amqplib";
+import type { ChannelModel, ConfirmChannel, Message } from "amqplib";
 import { messageOf } from "../../core/fail.ts";
 import type { Headers } from "../../model/target/operation.ts";
 
@@ -34,6 +34,7 @@ export class Publisher implements AsyncDisposable {
   }
 
   static async open(url: string): Promise<Publisher> {
+    const { connect } = await import("amqplib");
     // Without `noDelay`, TCP holds a message until the previous one is acknowledged, so a burst would not arrive
     // together.
     const connection = await connect(url, { noDelay: true });
