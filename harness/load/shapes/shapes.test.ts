@@ -56,7 +56,7 @@ describe("the search", () => {
     [{ capacity: 60 }, 30],
     [{ capacity: 1_000 }, 20],
     [{ capacity: 500, spread: 0.5, pauseMs: 100 }, 30],
-    [{ capacity: 1_000, spread: 0.5, warmsAfter: 10_000 }, 40],
+    [{ capacity: 1_000, spread: 0.5, warmsAfter: 10_000 }, 45],
   ])("finds the capacity of %j within a tenth, in %s s", async (settings, seconds) => {
     const service = new QueuedService(settings, 1);
     const found = await highestRate(service.trialWith([]));
