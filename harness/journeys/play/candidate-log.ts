@@ -76,6 +76,16 @@ export class CandidateLog {
     return cut.kept;
   }
 
+  /**
+   * Like `cut`, for a search that ends at its first hit. The rest is recorded as untested only if the caller's loop
+   * reaches the limit.
+   */
+  *search<Item>(items: readonly Item[], bound: Bound<Item> & Pick<CellGap, "situation">): Iterable<Item> {
+    const cut = cutOf(items, bound);
+    yield* cut.kept;
+    this.leaveRest(cut, bound.situation);
+  }
+
   leaveRest<Item>({ rest, most, what, idOf }: Cut<Item>, situation: SituationId): void {
     for (const item of rest) this.leaveOpen({ situation, id: idOf(item) }, `this run tries at most ${most} ${what}`);
   }

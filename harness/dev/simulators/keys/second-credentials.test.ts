@@ -87,6 +87,26 @@ test("a second recorded credential of one owner is not tried as another user", a
   expect(await candidatesOf(tryOtherUsers, setting)).not.toContainEqual(expect.stringMatching(/^variation.*sessions2/));
 });
 
+/** The payment sends the credential in a field, beside the ids of `count` carts that the test has created later. */
+function amongCarts(count: number): Setting {
+  const ids = Array.from({ length: count }, (_, at) => [`cart${at}_token`, idOf("carts", at + 1)]);
+  const carts = Array.from({ length: count }, () => ({ path: "/carts" }));
+  const pay = { ...PAY, body: { access_token: first, ...Object.fromEntries(ids) } };
+  return granted(AGENT, {
+    test: [{ path: "/grants", token: "admin", body: AGENT }, ...carts, pay],
+    pay: ({ body, has }) => (has("sessions", { id: body["access_token"] }) ? { customer: "buyer" } : 401),
+    identify: ({ key }) => key,
+  });
+}
+
+test.for([
+  [3, expect.stringContaining("(after a second sign-in)")],
+  [12, "retry open: this run tries at most 12 requests that may issue a credential"],
+] as const)("a credential behind %i other values from responses is tried, or stays open", async ([count, line]) => {
+  const all = await candidatesOf(tryOtherUsers, amongCarts(count));
+  expect(all.filter((one) => /^(repeat|retry)/.test(one))).toEqual([line]);
+});
+
 const [OLD, NEW] = [idOf("token", 1), idOf("token", 2)];
 const basic = (token: string): string => `Basic ${Buffer.from(`${token}:`).toString("base64")}`;
 

@@ -22,8 +22,8 @@ import { asOtherUsers, copyOf } from "../experiments/requests/variants.ts";
 import type { JourneyRoute } from "../journey-route.ts";
 import { isReplay, type KeyedRoute, playWithKey, type Sent, unjudged } from "./key-play.ts";
 
-/** Limits the candidate payloads, because each one costs a restore and a request. */
-const CANDIDATES_MAX = 4;
+/** Limits the search for a long or an invalid payload, because each try may cost a restore and a request. */
+const PAYLOADS_MAX = 40;
 
 export async function acceptsFreshKey(route: KeyedRoute): Promise<boolean> {
   return (await alone(route, {})).reading === "success";
@@ -65,23 +65,39 @@ export async function longPayload(route: KeyedRoute): Promise<HttpRequest | unde
   return undefined;
 }
 
-export function longRequests(route: KeyedRoute): readonly HttpRequest[] {
-  const { text } = route.request.response.body;
-  const fields = fieldsOf(route).filter((one) => isText(one) && text.includes(String(one.value)));
-  const requests = (["very-long", "long"] as const).flatMap((length) =>
-    fields.map((field) => field.set(variedValue(field.value, length))),
+/** Yields copies of the request with a long text, the longest first. Stop at the first one that the service accepts. */
+export function* longRequests(route: KeyedRoute): Iterable<HttpRequest> {
+  const all = (["very-long", "long"] as const).flatMap((length) =>
+    echoedFields(route).map((field) => ({ field, length })),
   );
-  return requests.slice(0, CANDIDATES_MAX);
+  const tried = route.run.candidates.search(all, {
+    situation: "retry",
+    most: PAYLOADS_MAX,
+    what: "long texts",
+    idOf: ({ field }) => `a repeat with a long ${field.name}`,
+  });
+  for (const { field, length } of tried) yield field.set(variedValue(field.value, length));
+}
+
+export function echoedFields(route: KeyedRoute): readonly BodyField[] {
+  const { text } = route.request.response.body;
+  return fieldsOf(route).filter((one) => isText(one) && text.includes(String(one.value)));
 }
 
 export function numberFields(route: KeyedRoute): readonly BodyField[] {
   return fieldsOf(route).filter(isNumber);
 }
 
-/** Lists copies of the request with a negative number or an empty text, which the service may refuse. */
-export function invalidRequests(route: KeyedRoute): readonly HttpRequest[] {
+/** Yields copies of the request with a negative number or an empty text. Stop at the first one that the service refuses. */
+export function* invalidRequests(route: KeyedRoute): Iterable<HttpRequest> {
   const fields = fieldsOf(route).toSorted((one, other) => Number(isNumber(other)) - Number(isNumber(one)));
-  return fields.slice(0, CANDIDATES_MAX).map((field) => field.set(isNumber(field) ? -1 : ""));
+  const tried = route.run.candidates.search(fields, {
+    situation: "payload",
+    most: PAYLOADS_MAX,
+    what: "invalid values",
+    idOf: ({ name }) => `a request after an invalid ${name}`,
+  });
+  for (const field of tried) yield field.set(isNumber(field) ? -1 : "");
 }
 
 const invalidPayloads = onceFor((_: RouteRun) => ({}) as { found?: Promise<HttpRequest | undefined> });

@@ -6,17 +6,16 @@ import { sequenceTrial } from "../../plans/route-plans.ts";
 import { effectAlone } from "../experiments/requests/lone-effect.ts";
 import { copyOf } from "../experiments/requests/variants.ts";
 import { join } from "../journey-route.ts";
-import { longRequests, numberFields } from "./key-experiments.ts";
+import { echoedFields, longRequests, numberFields } from "./key-experiments.ts";
 import { isReplay, type KeyedRoute, playWithKey, type Screened } from "./key-play.ts";
 import { isUnprotected, repeatOf } from "./odd-keys.ts";
 
 /** A response that repeats a long text may not fit into the record of its key. */
 export async function screenLongResponse(route: KeyedRoute): Promise<readonly Screened[]> {
-  const requests = longRequests(route);
-  if (requests.length === 0) return [];
+  if (echoedFields(route).length === 0) return [];
   return playWithKey(route, async (play) => {
     const all: Screened[] = [];
-    for (const request of requests) {
+    for (const request of longRequests(route)) {
       const sent = { request, key: play.anotherKey() };
       const first = await play.sendAndLook(sent);
       const isSuspect = first.hasRun && isUnprotected(route, first, await play.sendAndLook(sent));

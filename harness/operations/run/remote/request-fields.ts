@@ -77,9 +77,9 @@ export function outcomeCandidates(target: Target, fields = freeFields(target)): 
 }
 
 /**
- * Parameters of the query that may decide the outcome, each with a changed value. There is none with `--other-query` or
- * `--outcome none`, or if by the contract only the key counts. A switch such as `dry_run=true` stays, because any other
- * text may turn it off.
+ * Query parameters that may decide the outcome, each with a changed value. The list is empty with `--other-query` or
+ * `--outcome none`, or if the contract does not compare payloads. A flag such as `dry_run=true` is never changed,
+ * because any other value may turn it off.
  */
 export function queryCandidates(target: Target): readonly (Leaf & { readonly query: string })[] {
   const { request, query, outcome } = operationOf(target);
@@ -102,8 +102,8 @@ export function emptied(field: Leaf): Leaf {
 }
 
 /**
- * Bodies that the service may refuse. They change only the fields of `--outcome`, if given. There is none if the
- * contract says what happens to the key of an invalid request: another layer may refuse a guessed body.
+ * Bodies that the service may refuse as invalid. With `--outcome`, only those fields change. No body is guessed if the
+ * contract says what happens to the key of an invalid request, because the service may refuse it before it reads the key.
  */
 export function invalidCandidates(target: Target): readonly Variation[] {
   const { invalid, outcome } = operationOf(target);
@@ -119,7 +119,7 @@ export function invalidCandidates(target: Target): readonly Variation[] {
     .map((field) => ({ raw: plainText(operationOf(withField(target, emptied(field)))) }));
 }
 
-/** The target as it is if each experiment finds what it looks for. Its plans are the longest that a run can have. */
+/** Adds the settings that the experiments give if all of them succeed. No run sends more requests than this target. */
 export function asIfLearned(target: Target): Target {
   const [invalid] = invalidCandidates(target);
   const outcome = target.remote?.findsOutcome && outcomeCandidates(target).map(({ pointer }) => pointer);

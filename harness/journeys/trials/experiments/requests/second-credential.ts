@@ -4,6 +4,7 @@
  */
 
 import { setTimeout as sleep } from "node:timers/promises";
+import { firstOfEach } from "../../../../core/grouped.ts";
 import { onceFor } from "../../../../core/once-for.ts";
 import { replyOf } from "../../../../http/actions/action.ts";
 import { valueIn } from "../../../../http/actions/offers.ts";
@@ -27,8 +28,8 @@ import { copyOf, haveOneUser } from "./variants.ts";
 export const AFTER_SIGN_IN = "after a second sign-in";
 const EXPERIMENT = "with a new credential";
 
-/** Limits the issuers that are tried, because each costs a play. */
-const ISSUERS_MAX = 3;
+/** Limits the earlier requests that are examined, because each costs a play. */
+const ISSUERS_MAX = 12;
 /** A token that is signed twice in one second is the same token. */
 const TOKEN_CLOCK_MS = 1000;
 
@@ -53,7 +54,7 @@ export async function secondCredential(route: JourneyRoute): Promise<{ second?: 
   const known = route.requests.get(`${route.request.name} ${SECOND_CREDENTIAL}`);
   if (known !== undefined) return { second: known };
   const reasons: Unplayed[] = [];
-  for (const issue of await authenticating(route)) {
+  for (const issue of withinLimit(route, await authenticating(route))) {
     const found = await secondFrom(route, issue);
     if (typeof found === "object" && "request" in found) return { second: found };
     reasons.push(found);
@@ -62,7 +63,7 @@ export async function secondCredential(route: JourneyRoute): Promise<{ second?: 
   return unplayed === undefined ? {} : { unplayed };
 }
 
-/** Whether both credentials come from equal requests, and a repeat of that request gives a credential of the same owner. */
+/** Whether both credentials come from equal requests, and a repeat of that request signs in the same user again. */
 export async function areIssuedToOneOwner(route: JourneyRoute, other: JourneyRequest): Promise<boolean> {
   const [[ours], [theirs]] = [issuesOf(route.request, route.all), issuesOf(other, route.all)];
   if (ours === undefined || theirs === undefined || whyNotRepeated(route, ours)) return false;
@@ -72,23 +73,39 @@ export async function areIssuedToOneOwner(route: JourneyRoute, other: JourneyReq
 }
 
 /**
- * The issues of the value that says who the user is. A request may carry other issued values too, such as a cart's
- * cookie or a token against request forgery.
+ * Finds the earlier responses that returned the credential of the request's user. A request may also send other values
+ * from earlier responses, such as a cart's cookie or a CSRF token.
  */
 async function authenticating(route: JourneyRoute): Promise<readonly Issue[]> {
   const issues = issuesOf(route.request, route.all);
   const [latest] = issues;
   const isPlain = issues.length === 1 && !latest?.isInField;
-  let chosen = isPlain ? latest : issues.find((one) => !one.isInField && namesUser(one));
-  for (const [at, issue] of issues.slice(0, ISSUERS_MAX).entries()) {
-    if (chosen !== undefined) break;
-    const wrong = issue.tokens.map(({ value }) => nudged(value));
-    const copy = copyOf(route.request, `with wrong credential ${at + 1}`, withTokens(route.request, issue, wrong));
-    if ((await effectAlone(route, copy)) === "unknown-user") chosen = issue;
-  }
+  const known = isPlain ? latest : issues.find((one) => !one.isInField && namesUser(one));
+  const chosen = known ?? (await refusedIfWrong(route, issues));
   const { tokens = [] } = chosen ?? (latest?.isInField ? undefined : latest) ?? {};
   const issuesChosen = (one: Issue) => one.tokens.some(({ value }) => tokens.some((token) => token.value === value));
-  return issues.filter(issuesChosen).slice(0, ISSUERS_MAX);
+  return issues.filter(issuesChosen);
+}
+
+/** Changes one value after another, until the service responds with 401. */
+async function refusedIfWrong(route: JourneyRoute, issues: readonly Issue[]): Promise<Issue | undefined> {
+  const distinct = firstOfEach(issues, ({ tokens }) => String(tokens.map(({ value }) => value)));
+  for (const issue of withinLimit(route, distinct)) {
+    const wrong = issue.tokens.map(({ value }) => nudged(value));
+    const name = `with wrong credential ${issues.indexOf(issue) + 1}`;
+    const copy = copyOf(route.request, name, withTokens(route.request, issue, wrong));
+    if ((await effectAlone(route, copy)) === "unknown-user") return issue;
+  }
+  return undefined;
+}
+
+function withinLimit({ run }: JourneyRoute, issues: readonly Issue[]): Iterable<Issue> {
+  return run.candidates.search(issues, {
+    situation: "retry",
+    most: ISSUERS_MAX,
+    what: "requests that may issue a credential",
+    idOf: ({ issuer }) => `a second credential from ${issuer.name}`,
+  });
 }
 
 function namesUser({ issuer, tokens }: Issue): boolean {
@@ -124,7 +141,10 @@ async function secondFrom(route: JourneyRoute, issue: Issue): Promise<FixedReque
 
 const knownOwnerships = onceFor((_: JourneyRoute["run"]) => new Map<string, Ownership | "refused">());
 
-/** Repeats the issuer, sends the request for the first time with the new credential, and reads whose effect that has. */
+/**
+ * Gets a new credential, and sends the request with it from the state before the recorded one. The rows that it writes
+ * show whether both credentials belong to one user.
+ */
 async function ownershipIn(route: JourneyRoute, issue: Issue): Promise<Ownership | "refused"> {
   const { request, plays, checkpoints, run } = route;
   const known = knownOwnerships(run).get(issue.issuer.name);
