@@ -239,6 +239,12 @@ describe("a record of keys", () => {
     expect(ruling(keyed({ holdsKey: ["tickets"], keyRecords: [] }), healed)).toBe("failure effect");
   });
 
+  test("may have a second row only if it does not show its key", () => {
+    const retried = played("A201", [key(), key(), order()], FAULT, REPEATED);
+    expect(ruling(keyed({ holdsKey: [], keyRecords: ["tickets"] }), retried)).toBe("note key-record");
+    expect(ruling(keyed(), retried)).toBe("failure effect");
+  });
+
   test("is never the only write of its request", () => {
     const alone = route([key()], { ...KEYED, ...seen({ holdsKey: ["tickets"], keyRecords: ["tickets"] }) });
     expect(ruling(alone, played("A201", [], FAULT, REPEATED))).toBe("failure effect");

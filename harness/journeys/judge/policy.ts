@@ -300,8 +300,11 @@ function isRecord(comparison: Comparison): (difference: StateDifference) => bool
 /**
  * Whether the difference is in an idempotency-key table, and is not a second row for one key.
  * A request with a new key may store it even if it changes nothing else, as the loser of a race for a limit may.
+ * A record that does not show its key may get a new name in each try, so its rows are not counted.
  */
-function isOfKeyRecord({ role, difference: { side, change }, clean, trial }: Case): boolean {
+function isOfKeyRecord({ role, difference: { side, change }, clean, trial, group }: Case): boolean {
+  const { keyRecords, holdsKey } = group.facts.evidence;
+  if (role?.kind === "keys" && keyRecords.includes(change.place) && !holdsKey.includes(change.place)) return true;
   const rowsIn = ({ end }: typeof trial): number => end.changes.filter(({ place }) => place === change.place).length;
   const isLimit = trial.end.identity?.family === "limit";
   const keys = new Set(trial.sent.map((member) => (isLimit || member.endsWith(NEW_KEY) ? member : ""))).size;

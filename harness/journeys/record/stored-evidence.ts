@@ -10,6 +10,7 @@ import type { NumberEvidence, RoleEvidence } from "../../model/run/role-evidence
 import { isNumeric } from "../../model/run/state-changes.ts";
 import type { Row } from "../../model/run/store-state.ts";
 import { SMALL_NUMBER_MAX } from "../../model/run/tolerances.ts";
+import { isInRedis } from "../../model/run/writes.ts";
 import { WHOLE_TIME } from "../../model/text/dates.ts";
 import { type ChangedRow, changedRows, tablesIn } from "../play/state/checkpoint.ts";
 import { cellsOf } from "../play/state/row-cells.ts";
@@ -32,6 +33,8 @@ export function storedEvidence(
     .filter(({ changes }) => changes.length > 0)
     .flatMap((request) => changedRows(request.before, request.settled).map((row) => ({ request, row })));
   const keyed = written.filter(({ request, row }) => !row.table.dependency && keyColumnsOf(row, request).length > 0);
+  const withVisibleKey = new Set(keyed.map(({ request }) => request));
+  const ofHiddenKeys = written.filter(({ request }) => request.key !== undefined && !withVisibleKey.has(request));
   const placesOf = (some: typeof written): readonly string[] => [...new Set(some.map(({ row }) => row.place))];
   const numbers: Record<string, NumberEvidence> = {};
   for (const { request, row } of written)
@@ -41,11 +44,10 @@ export function storedEvidence(
     }
   return {
     holdsKey: placesOf(keyed),
-    keyRecords: placesOf(
-      keyed.filter(
-        ({ request, row }) => bodiesOf(request).some((body) => storesResponse(row, body)) || isBare(row, request),
-      ),
-    ),
+    keyRecords: placesOf([
+      ...keyed.filter(({ request, row }) => storesResponseOf(request, row) || isBare(row, request)),
+      ...ofHiddenKeys.filter(({ request, row }) => isExpiringResponse(row, request)),
+    ]),
     messages: placesOf(written.filter(({ row }) => isMessage(row))),
     numbers,
   };
@@ -55,17 +57,34 @@ export function isMessage({ table, after = {} }: ChangedRow): boolean {
   return table.dependency !== undefined && Object.values(cellsOf(after)).some((one) => FOR_A_PERSON.test(one ?? ""));
 }
 
-function keyColumnsOf({ before, after = {} }: ChangedRow, { key }: JourneyRequest): readonly string[] {
+export function keyColumnsOf({ before, after = {} }: ChangedRow, { key }: JourneyRequest): readonly string[] {
   if (key === undefined || before !== undefined) return [];
   const hashes = ["sha256", "sha1", "md5"].map((algorithm) => createHash(algorithm).update(key).digest("hex"));
-  const has = (value: string): boolean =>
-    [key, ...hashes].some((one) =>
-      one.length < INSIDE_CHARACTERS_MIN ? value.split(":").includes(one) : value.includes(one),
-    );
+  const has = (value: string): boolean => [key, ...hashes].some((one) => contains(value, one));
   // Skip JSON columns, because a logged copy of the request contains the idempotency key too.
   return Object.entries(after).flatMap(([column, value]) =>
     value && !/^[[{]/.test(value) && has(value) ? column : [],
   );
+}
+
+/**
+ * A key layer may name its record by a hash of several values, or at random. Such a record is a new Redis key that
+ * expires, and holds the whole response. A cached object or a reservation has an id of that response in its name.
+ */
+function isExpiringResponse(row: ChangedRow, request: JourneyRequest): boolean {
+  const { key: name, expires } = row.after ?? {};
+  if (row.before || !name || !expires || !isInRedis({ table: row.place })) return false;
+  const fields = bodyFields(request.response.body.text, "");
+  const values = [...fields.keys()].flatMap((pointer) => fieldText(fields, pointer) || []);
+  return storesResponseOf(request, row) && !values.some((value) => contains(name, value));
+}
+
+function storesResponseOf(request: JourneyRequest, row: ChangedRow): boolean {
+  return bodiesOf(request).some((body) => storesResponse(row, body));
+}
+
+function contains(text: string, part: string): boolean {
+  return part.length < INSIDE_CHARACTERS_MIN ? text.split(":").includes(part) : text.includes(part);
 }
 
 /** The response, and its only object: a middleware may add an envelope. An echo of the request does not count. */

@@ -6,7 +6,10 @@
 export interface RoleEvidence {
   /** The tables whose new rows contain the request's idempotency key, or its hash. */
   readonly holdsKey: readonly string[];
-  /** The tables that store an idempotency key with its response, or with nothing but timestamps and hashes. */
+  /**
+   * The tables that store an idempotency key with its response, or with nothing but timestamps and hashes. If no table
+   * shows the key, the expiring copies of the response in Redis.
+   */
   readonly keyRecords: readonly string[];
   /** The tables that the service reads without a request, such as a job queue. */
   readonly polled: readonly string[];
