@@ -17,7 +17,6 @@ export const LONG_LOOP_TURNS = 25;
  * More are needed if no statement can be paused, because then only chance finds a race.
  */
 const BURSTS = { beside: 2, alone: 8 };
-const CROWD_COPIES = 6;
 
 export const UNSEEN_STEP = implied(
   "rival-cannot-see-step",
@@ -56,17 +55,11 @@ export interface Handler {
   readonly points: readonly ObservedStep[];
 }
 
-export function burstTrials({ member, points }: Handler, other = member): readonly TrialPlan[] {
+/** Sends the request at once with the `others`, or else with its duplicate. */
+export function burstTrials({ member, points }: Handler, ...others: readonly string[]): readonly TrialPlan[] {
+  const members = [member, ...(others.length > 0 ? others : [member])];
   const isHeld = points.some(({ at }) => at.statement && at.kind === "write");
   return Array.from({ length: isHeld ? BURSTS.beside : BURSTS.alone }, (_, round) =>
-    trialOf("at-once", [{ do: "deliver", members: [member, other], isOneReplica: round % 2 === 0 }]),
-  );
-}
-
-/** A check of a key and its work may take under a millisecond. Two copies then hardly ever overlap, and six often do. */
-export function crowdTrials(member: string): readonly TrialPlan[] {
-  const members = Array.from({ length: CROWD_COPIES }, () => member);
-  return Array.from({ length: BURSTS.alone }, (_, round) =>
     trialOf("at-once", [{ do: "deliver", members, isOneReplica: round % 2 === 0 }]),
   );
 }

@@ -314,6 +314,8 @@ export interface TrialEnd {
    * the second request had neither finished nor been seen to wait for the first.
    */
   readonly hasSlowRival?: true;
+  /** A burst had two requests in flight at the same time, and both got a response. */
+  readonly hasOverlapped?: true;
   /** The changes before the final retry. Set only if that retry changed more than an ordinary retry does. */
   readonly beforeRepeat?: readonly StateChange[];
   /** The trial let leases and locks expire while their owner was paused. */

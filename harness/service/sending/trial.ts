@@ -2,6 +2,7 @@
  * One trial: it sends messages ("members") about one object, such as an order, and tracks their responses.
  */
 
+import { mostAtOnce } from "../../core/most-at-once.ts";
 import { lowerCased } from "../../http/headers.ts";
 import type { RelatedTrial } from "../../model/run/related.ts";
 import { isOverlap, type TrialPlan } from "../../model/run/trial-plan.ts";
@@ -23,6 +24,8 @@ export class Trial implements RelatedObject {
   response: Outcome | undefined;
   /** The trial did not reach its planned situation, so it takes no further steps and is not judged. */
   isMoot = false;
+  /** Whether a burst had two requests in flight at the same time, and both got a response. */
+  hasOverlapped = false;
   readonly messages: Message[] = [];
   /** How many responses had a status below 400. */
   successes = 0;
@@ -101,6 +104,10 @@ export class Trial implements RelatedObject {
     signal.throwIfAborted();
     const landed = await sender.send(built, built.length > 1 ? "last-header-byte" : "none");
     sender.checkTarget();
+    const spans = landed
+      .filter(({ outcome }) => outcome.kind === "responded")
+      .map(({ releasedAt, completedAt }) => ({ from: releasedAt, until: completedAt }));
+    this.hasOverlapped ||= mostAtOnce(spans) > 1;
     for (const [index, member] of members.entries()) {
       const outcome = landed[index]?.outcome;
       if (outcome !== undefined && isAccepted(member, outcome)) {

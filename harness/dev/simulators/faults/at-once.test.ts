@@ -69,6 +69,12 @@ test.for([
 describe("bursts", () => {
   const two = ["AA isOneReplica", "AA"];
   const eight = [two, two, two, two].flat();
+  const crowds = ["AAAAAA isOneReplica", "AAAAAA"];
+  const onSqlite = (hasOverlapped: boolean) => ({
+    changes: "insert a",
+    plays: { isCostly: true },
+    run: { trials: [{ kind: "at-once", end: { situation: "at-once", hasOverlapped } }] },
+  });
   test.for<Case>([
     ["a request without a held write gets eight rounds", {}, eight],
     ["a request with a held write gets two rounds", { steps: "insert a" }, two],
@@ -80,6 +86,8 @@ describe("bursts", () => {
       eight,
     ],
     ["no burst follows a failed race", { failed: "duplicate-race" }, []],
+    ["if no write can be paused, --quick keeps the largest bursts", onSqlite(true), crowds],
+    ["such bursts earn no tick unless they overlap", onSqlite(false), [...crowds, "limit: duplicates that overlap"]],
   ])("%s", async ([, sketch, lines]) => {
     expect((await playPhase("bursts", { steps: "call a", ...sketch })).lines).toEqual(lines);
   });

@@ -3,8 +3,9 @@
 import type { StateChange } from "../../../../model/run/state-changes.ts";
 import type { TrialPlan } from "../../../../model/run/trial-plan.ts";
 import { type PlannedTrial, toPlay } from "../../../plans/planned-trial.ts";
-import { burstTrials, crowdTrials, type Handler, heldTrials } from "../../../plans/route-plans.ts";
+import { burstTrials, type Handler, heldTrials } from "../../../plans/route-plans.ts";
 import type { RouteRun } from "../../../play/route-run.ts";
+import { earlierWorkOn } from "../../earlier-work.ts";
 import type { Extent, JourneyRoute } from "../../journey-route.ts";
 import { handlerOf, tryAll, tryHolds, withoutTriedJobs } from "../try-plans.ts";
 import { jobRaces } from "./candidates.ts";
@@ -19,7 +20,10 @@ const BURSTS_WITH_RESTARTS = 2;
  * in that round, the trial that is most likely to fail runs first. Otherwise they run in their usual order.
  */
 const IN_ORDER_MAX = 2;
+/** A check of a key and its work may take under a millisecond. Two copies then hardly ever meet there, and six often do. */
+const CROWD_COPIES = 6;
 const BY_CHANCE = "writes to SQLite or files cannot be paused, so the trials find a race there only by chance";
+const NO_OVERLAP = "no write can be paused, and the duplicates of a burst never overlapped";
 
 export async function tryDuplicates({ run, target }: JourneyRoute, extent: Extent): Promise<void> {
   const handler = await handlerOf(run, run.name);
@@ -56,14 +60,26 @@ export async function tryBursts(
   if (run.hasFailed("duplicate-race")) return;
   const handler = await handlerOf(run, run.name);
   const { changes } = (await run.setting.baselines.of([run.name])).trial.end;
-  if (racesByChance(handler, changes)) run.omitted.add(BY_CHANCE);
   const bursts = burstsOf(handler, changes, request.onceBy !== undefined);
   const isShort = isQuick && (plays.isCostly || plays.restoring.restarts);
-  await tryAll(run, isShort ? bursts.slice(0, BURSTS_WITH_RESTARTS) : bursts);
+  await tryAll(run, isShort ? bursts.slice(-BURSTS_WITH_RESTARTS) : bursts);
+  if (!racesByChance(handler, changes)) return;
+  run.omitted.add(BY_CHANCE);
+  if (!hasOverlappedDuplicates(run))
+    run.candidates.leaveOpen({ situation: "at-once", id: "duplicates that overlap" }, NO_OVERLAP);
 }
 
+function hasOverlappedDuplicates(run: RouteRun): boolean {
+  return [...earlierWorkOn(run).groups, run].some(({ trials }) =>
+    trials.some(({ kind, end }) => kind === "at-once" && end.situation === "at-once" && end.hasOverlapped),
+  );
+}
+
+/** The largest bursts come last. */
 export function burstsOf(handler: Handler, changes: readonly StateChange[], isOnce: boolean): readonly TrialPlan[] {
-  return [...burstTrials(handler), ...(isOnce && racesByChance(handler, changes) ? crowdTrials(handler.member) : [])];
+  const duplicates = Array<string>(CROWD_COPIES - 1).fill(handler.member);
+  const crowds = isOnce && racesByChance(handler, changes) ? burstTrials(handler, ...duplicates) : [];
+  return [...burstTrials(handler), ...crowds];
 }
 
 /** Whether the request writes a store, although no proxy has seen a write. */
