@@ -51,6 +51,11 @@ export const SYMPTOMS: readonly (readonly [RegExp, readonly string[]])[] = [
     ],
   ],
   [/repeat/, ["total-applied-twice"]],
+  [/late repeat/, ["inbox-forgets-early"]],
+  [/its job pauses/, ["reconciler-completes-anyway"]],
+  [/own rate limit/, ["rate-limit-stored"]],
+  [/evicted/, ["cache-decides"]],
+  [/crash of the database/, ["claim-not-durable"]],
   [/lost reply/, ["redis-write-resent"]],
   [/every retry is refused after a crash/, ["takeover-only-once"]],
   [/another \w+|other request/, ["takeover-ignores-payload"]],
@@ -69,8 +74,6 @@ const OF_STRIPE = "Stripe's mock sends its webhooks only to operations, and the 
 export const NOT_AS_JOURNEYS: Readonly<Record<string, string>> = {
   "busy-store-skips-key": "it needs a load",
   "lease-ends-in-pool-queue": "it needs a load",
-  "rate-limit-stored": "it needs a load above the rate limit",
-  "inbox-forgets-early": "it needs more later events than the inbox holds",
   "inbox-shared-by-endpoints": "it needs one event at two endpoints, and then the test itself loses the effect",
   "poison-blocks-queue": "its messages come from a queue, and a test sends only HTTP",
   "consumer-without-inbox": "a run cannot restore Kafka",
@@ -81,7 +84,4 @@ export const NOT_AS_JOURNEYS: Readonly<Record<string, string>> = {
   "two-events-two-credits": OF_STRIPE,
   "webhook-before-commit": OF_STRIPE,
   "webhook-echoes-call": OF_STRIPE,
-  "claim-not-durable": "--quick never crashes the database",
-  "cache-decides": "no trial makes Redis lose a key",
-  "reconciler-completes-anyway": "no trial pauses the job that recovers a failed request",
 };

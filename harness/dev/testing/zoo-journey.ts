@@ -73,10 +73,10 @@ function stepsOfUser(operation: Operation, headers: Headers, user: number, hasKe
   return [...setup, main, ...(failing ? [failing] : [])];
 }
 
-/** A provider sends two messages to each webhook. */
+/** A provider sends three messages to each webhook. */
 function webhookSteps({ deliveries = {} }: TargetFile): SavedStep[] {
   return Object.entries(deliveries).flatMap(([name, { webhook, body, sign }]) =>
-    [0, 1].map((turn) => {
+    [0, 1, 2].map((turn) => {
       const [method, path] = String(webhook).split(" ");
       const values = { operation: `${name}-${turn}`, message: `evt_${randomUUID()}` };
       return { request: filled({ method, path, body }, values), ...(sign && { sign }) };

@@ -12,7 +12,7 @@ import { isMail, placeInWords } from "../../model/run/plain-places.ts";
 import type { ConfirmedTrial } from "../../model/run/recipe.ts";
 import { FORMS, formIn } from "../../model/run/route-identity.ts";
 import { isNumeric, type StateDifference, siteOfDifference } from "../../model/run/state-changes.ts";
-import { JOB_AFTER_ITS_END, RETRY_AT_LIMIT } from "../../model/run/trial-identity.ts";
+import { JOB_AFTER_ITS_END, RETRY_AFTER_429, RETRY_AT_LIMIT } from "../../model/run/trial-identity.ts";
 import { isOwnTimeout, isRaceForLimit } from "../../model/run/trial-plan.ts";
 import { isState } from "../../model/run/usual-names.ts";
 import type { ViolationKind } from "../../model/run/violation-kind.ts";
@@ -241,6 +241,8 @@ function countInWords(what: string, count: string): string {
 function occasionOf({ trial, partner, keyUse }: Outcome): string {
   const { kind, fault, end, sent, plan } = trial;
   const start = plan?.start && "after" in plan.start ? plan.start : undefined;
+  if (end.identity?.name === RETRY_AFTER_429.name) return "after a 429 of the service's own rate limit";
+  if (start?.hasEvicted) return "after Redis has evicted its key";
   if (end.identity?.family === "database-crash") return "after a crash of the database";
   if (start?.agedMs !== undefined) return `when its key is ${spanText(start.agedMs)} old`;
   if (plan?.crossesReplicas) return "after a repeat on another replica";

@@ -3,6 +3,7 @@
 import { grouped } from "../../core/grouped.ts";
 import { type NoScript, responseFields, type TrialScript } from "../../model/run/script-plan.ts";
 import { isJobName } from "../../model/run/timed-job.ts";
+import { AFTER_RATE_LIMIT } from "../../model/run/trial-identity.ts";
 import { meantStatus } from "../../model/target/inner-error.ts";
 import { routeHeadline } from "../../report/reported-route.ts";
 import { NEEDS_DELAY, NEEDS_FAULT } from "../../report/reported-script.ts";
@@ -86,9 +87,11 @@ function obstacleOf({ trial, violation }: FailedTrial): NoScript | undefined {
     return { whyNot: "a script cannot lead an object through its states. Send the requests of the trigger by hand" };
   if (trial.sent.some(isJobName)) return { whyNot: "this failure needs time to pass" };
   if (plan?.flow) return { whyNot: "a script cannot interleave two flows. Send the requests of the trigger by hand" };
+  if (plan?.story === AFTER_RATE_LIMIT) return { whyNot: "this failure needs enough requests to reach the rate limit" };
   if (end.bound || plan?.batch || violation.rule)
     return { whyNot: "a script cannot check a rule, a batch, or a bound on effects" };
-  if (fault || "hasCrashed" in start || steps.some((step) => step.do === "fail")) return NEEDS_FAULT;
+  if (fault || end.identity?.family === "database-crash" || steps.some((step) => step.do === "fail"))
+    return NEEDS_FAULT;
   if (steps.some((step) => step.do !== "deliver") && !end.withoutHolding?.failed && !isUntriedRace(trial))
     return NEEDS_DELAY;
   return [start, ...steps].some((one) => "agedMs" in one) ? { whyNot: "this failure needs time to pass" } : undefined;

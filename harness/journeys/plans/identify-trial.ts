@@ -17,9 +17,11 @@ import {
 import type { RouteFacts } from "../../model/run/route-facts.ts";
 import { FORMS, formIn } from "../../model/run/route-identity.ts";
 import {
+  AFTER_RATE_LIMIT,
   JOB_AFTER_ITS_END,
   RACE_AT_LIMIT,
   RACE_IN_ROUTE,
+  RETRY_AFTER_429,
   RETRY_AT_LIMIT,
   raceWith,
   type TrialIdentity,
@@ -49,6 +51,7 @@ export function identityOf(plan: TrialPlan, facts: Pick<RouteFacts, "route" | "r
   const routeOf = (member: string): string => (facts.requests[member] ?? factsInName(member)).route;
   const partner = sent.map(routeOf).find((route) => route !== facts.route);
   if (plan.isOfRules) return { family: "late-repeat", name: "a clean sequence" };
+  if (plan.story === AFTER_RATE_LIMIT) return RETRY_AFTER_429;
   if (step && crossedIn(kind, plan)) return ofCrossing(keyUseIn({ facts }, { kind, sent }), step);
   if (plan.cleanup) {
     const hasDuplicate = sent.filter((one) => one !== plan.cleanup).length > 1;
@@ -77,6 +80,8 @@ export function identityOf(plan: TrialPlan, facts: Pick<RouteFacts, "route" | "r
   if (step?.do === "overtake" && step.timesOutWithinMs !== undefined)
     return { family: "lease", name: `the service's timeout before ${pointName(step.at)}`, ...nthOf(step.at) };
   if (step?.do === "overtake" && step.otherFails) return { family: "lease", name: "a retry after a failed takeover" };
+  if (step?.do === "overtake" && step.failsFirstAt)
+    return { family: "lease", name: "a retry during a stalled recovery" };
   if (step?.do === "overtake" && sent.length > 2)
     return { family: "duplicate-race", name: "a race with two duplicates" };
   if (plan.patienceMs !== undefined) return { family: "lease", name: "a retry after the promised lease" };
@@ -85,6 +90,7 @@ export function identityOf(plan: TrialPlan, facts: Pick<RouteFacts, "route" | "r
   if (start && "agedMs" in start) return { family: "retention", name: "a repeat with an old key" };
   if (start && "hasCrashed" in start)
     return { family: "database-crash", name: "a repeat after a crash of the database" };
+  if (start && "hasEvicted" in start) return { family: "database-crash", name: "a repeat after an eviction" };
   if (step?.do === "fail") {
     const beside = step.hasDuplicate ? ", after its duplicate" : steps.length > 1 ? ", and two retries at once" : "";
     const name = faultName(step.fault) + beside;

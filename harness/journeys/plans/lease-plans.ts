@@ -3,6 +3,7 @@
  * A duplicate or another worker takes over, and then the holder resumes.
  */
 import { implied } from "../../model/run/candidates.ts";
+import { pointInWords } from "../../model/run/handler-words.ts";
 import type { HandlerPoint, TrialPlan } from "../../model/run/trial-plan.ts";
 import { trialOf } from "../../model/run/trial-steps.ts";
 import { type PlannedTrial, settled } from "./planned-trial.ts";
@@ -106,6 +107,23 @@ export function failedTakeoverTrial(member: string, at: HandlerPoint, pauseMs: n
   const members = [member, member, member];
   // All three requests may be refused. As after any fault, their client must then retry until the lease has ended.
   return trialOf("fault", [{ do: "overtake", members, at, pauseMs, otherFails: true }]);
+}
+
+/**
+ * Plans a trial in which a request fails at `failsFirstAt`, and a background job takes over its key. That job pauses
+ * before `at` until its own lease has expired, and the client retries meanwhile.
+ */
+export function stalledRecoveryTrial(
+  member: string,
+  failsFirstAt: HandlerPoint,
+  at: HandlerPoint,
+  pauseMs: number,
+): TrialPlan {
+  const phrases = [
+    `${member} with an error at the ${pointInWords(failsFirstAt)}`,
+    `a retry while its recovery pauses beyond its lease before the ${pointInWords(at)}`,
+  ];
+  return trialOf("fault", [{ do: "overtake", members: [member, member], at, pauseMs, failsFirstAt }], { phrases });
 }
 
 /**

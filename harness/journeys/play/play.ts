@@ -5,6 +5,7 @@ import { remembered } from "../../core/remembered.ts";
 import { isGenerated } from "../../model/run/generated-plan.ts";
 import type { ReadResponse, TrialEnd } from "../../model/run/route-facts.ts";
 import type { RouteTrial } from "../../model/run/route-group.ts";
+import { AFTER_RATE_LIMIT } from "../../model/run/trial-identity.ts";
 import type { TrialPlan } from "../../model/run/trial-plan.ts";
 import type { HttpRequest, Outcome, Responded } from "../../model/target/operation.ts";
 import type { Member } from "../../service/sending/member.ts";
@@ -143,6 +144,7 @@ export class Play {
 
   get hasMetRateLimit(): boolean {
     if (this.setting.learnt.hasQuota && this.target.state.isEdited) return false;
+    if (this.trial.plan.story === AFTER_RATE_LIMIT) return false;
     // A service may pass on the 429 of its provider.
     if (this.trial.plan.steps.some((step) => step.do === "fail" && step.fault.form === "throttle")) return false;
     return this.end.responses.some(({ status }) => status === TOO_MANY_REQUESTS);
@@ -204,6 +206,7 @@ export class Play {
     this.tookMs = performance.now() - from;
     this.isHanging = this.tookMs >= GIVES_UP.ms && outcomes.some(({ kind }) => kind !== "responded");
     this.#hasMissedJob ||= outcomes.some(({ kind }, at) => kind === "refused" && built[at]?.open);
+    if (this.trial.hasOverlapped) this.end.hasOverlapped = true;
     this.outcomes.push(...outcomes);
     this.end.responses = [...this.end.responses, ...read.filter(({ member }) => member !== this.trial.plan.cleanup)];
     return read;

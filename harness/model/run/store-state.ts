@@ -19,6 +19,8 @@ export interface TableState {
   readonly unique?: readonly string[];
   /** The column types from the schema. Integer columns that are not foreign keys are left out. */
   readonly types?: Readonly<Record<string, ColumnType>>;
+  /** Whether a crash of the database empties the table. */
+  readonly isUnlogged?: boolean;
   /** Set if this is not a real table: the rows are the calls that the named dependency has executed at one route. */
   readonly dependency?: string;
   /** Whether the rows are jobs or messages of a queue that the service itself consumes. */

@@ -59,6 +59,10 @@ export const RACE_AT_LIMIT: TrialIdentity = { family: "limit", name: "a race for
 /** The circumstance of a fault that comes after the last commit and the last call. No transaction can mend its harm. */
 export const AFTER_ALL_WORK = "after all commits and calls";
 
-/** The next two trials are judged by stricter rules than the others of their families. */
+/** The starting state in which the service's own rate limit has refused a request, and has ended since. */
+export const AFTER_RATE_LIMIT = "after the end of a rate limit";
+
+/** The next three trials are judged by stricter rules than the others of their families. */
 export const RETRY_AT_LIMIT: TrialIdentity = { family: "limit", name: "a retry of the last allowed request" };
+export const RETRY_AFTER_429: TrialIdentity = { family: "fault", name: "a retry after the service's own 429" };
 export const JOB_AFTER_ITS_END: TrialIdentity = { family: "late-repeat", name: "a poll after its job has ended" };

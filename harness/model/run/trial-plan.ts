@@ -116,6 +116,11 @@ export type ObjectStep =
       readonly thenFails?: true;
       /** The second request fails at the step at which the first is paused. */
       readonly otherFails?: true;
+      /**
+       * The first request fails at this step, and half of `pauseMs` passes. The background job that recovers it then
+       * pauses at `at`, for the other half.
+       */
+      readonly failsFirstAt?: HandlerPoint;
       /** Pause the second request before this step until the first request has its response. */
       readonly otherWaitsAt?: HandlerPoint;
       /** The time to simulate before the first request is sent. */
@@ -213,6 +218,8 @@ export interface AfterRequest {
   readonly agedMs?: number;
   /** The database crashes and recovers before the trial begins. */
   readonly hasCrashed?: true;
+  /** Redis evicts the keys of that request before the trial begins. */
+  readonly hasEvicted?: true;
 }
 
 /** A starting state that is reached by sending `repeats` similar requests first. */

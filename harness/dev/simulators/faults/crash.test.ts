@@ -1,5 +1,6 @@
 import { describe, expect, test } from "vitest";
-import { type Case, NO_KEY, playPhase } from "./stand-in-route.ts";
+import { tableOf } from "../../../model/run/table-state.ts";
+import { type Case, NO_KEY, playPhase, type Sketch } from "./stand-in-route.ts";
 
 describe("kills", () => {
   const [B, JOB] = ["kill @commit b", "commit a, job, call b, call c"];
@@ -76,6 +77,35 @@ describe("kills", () => {
   });
 });
 
+/** A request with the key `k` that adds one row to each of these tables. */
+function writing(tables: Readonly<Record<string, object>>) {
+  const row = { key: "k", expires: "2030-01-01T00:00:00.000Z" };
+  const stateOf = (rows: readonly (typeof row)[]) => ({
+    states: [
+      { tables: new Map(Object.entries(tables).map(([name, more]) => [name, { ...tableOf(rows, ["key"]), ...more }])) },
+    ],
+  });
+  const changes = Object.keys(tables).map((place) => ({ place, expires: place.startsWith("redis:") }));
+  return { request: { before: stateOf([]), after: stateOf([row]), changes } };
+}
+
+describe("evicted keys", () => {
+  const cached: Sketch = {
+    ...writing({ "redis:seen": {}, keys: {} }),
+    facts: { evidence: { keyRecords: ["redis:seen", "keys"] } },
+    serve: () => "201 insert orders",
+  };
+  test.for<Case>([
+    ["a retry that ignores the record in a table is judged", {}, ["A after=A hasEvicted expects=[]"]],
+    ["a retry that finds that record needs no trial", { serve: () => "201 select keys" }, []],
+    ["keys that live only in Redis are not evicted", writing({ "redis:seen": {} }), []],
+    ["a log of keys is no such record", writing({ "redis:seen": {}, keys: { key: [] } }), []],
+    ["it stays open after a failed repeat", { failed: "repeat" }, ["limit: an eviction from Redis"]],
+  ])("%s", async ([, sketch, lines]) => {
+    expect((await playPhase("evicted keys", { ...cached, ...sketch })).lines).toEqual(lines);
+  });
+});
+
 const MAY_CRASH = { isQuick: false, running: { controls: { database: { crash: true } } } };
 
 describe("crashes of the database", () => {
@@ -84,6 +114,7 @@ describe("crashes of the database", () => {
     ["a retry after the crash must change nothing", {}, retry],
     ["an event is retried too", { request: { onceBy: "event" } }, retry],
     ["--quick has no such crash", { isQuick: true }, []],
+    ["--quick has one for an unlogged table", { isQuick: true, ...writing({ keys: { isUnlogged: true } }) }, retry],
     ["a request without a key needs none", NO_KEY, []],
     ["it stays open if the database cannot crash", { running: {} }, open],
     ["it stays open for a state in memory", { plays: { losesMemory: true } }, open],

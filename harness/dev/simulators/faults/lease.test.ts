@@ -1,4 +1,5 @@
 import { describe, expect, test } from "vitest";
+import { stepsOf } from "./scripted-service.ts";
 import { type Case, NO_KEY, playPhase, RUNS_AGAIN, type Sketch } from "./stand-in-route.ts";
 
 describe("expired leases", () => {
@@ -75,6 +76,29 @@ describe("expired leases", () => {
     ["an unobserved store stays open", { steps: "" }, ["limit: an expired lease"]],
   ])("%s", async ([, sketch, lines]) => {
     expect((await playPhase("expired leases", { steps: "commit keys, call bank", ...sketch })).lines).toEqual(lines);
+  });
+});
+
+describe("a stalled recovery", () => {
+  /** The request fails, and its job then takes the steps of `recovery`. */
+  const recovering = (poll: string, recovery: string): Sketch => ({
+    steps: "commit keys, insert orders, commit orders",
+    serve: ({ nth }) => (nth === 1 ? "500" : "201"),
+    target: { polls: { size: 1, statementsOn: () => [poll], wrote: () => undefined } },
+    gate: { observed: Object.assign([...stepsOf(`job, ${recovery}`)], { push: () => 0 }), reset: () => undefined },
+  });
+  const TAKEOVER = "commit keys, insert orders, commit orders";
+  test.for<Case>([
+    [
+      "a job that takes over the key pauses before its effect",
+      recovering("select keys", TAKEOVER),
+      ["AA @insert orders pauseMs=600000 failsFirstAt=orders"],
+    ],
+    ["a job that works in one transaction has no lease", recovering("select keys", "insert orders, commit orders"), []],
+    ["a cleanup recovers nothing", recovering("delete from keys", TAKEOVER), []],
+  ])("%s", async ([, sketch, lines]) => {
+    const { lines: all } = await playPhase("expired leases", sketch);
+    expect(all.filter((line) => line.includes("failsFirstAt"))).toEqual(lines);
   });
 });
 

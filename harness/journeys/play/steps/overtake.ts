@@ -4,6 +4,7 @@ import { deferred } from "../../../service/deferred.ts";
 import { until } from "../../../service/until.ts";
 import type { Breakpoint } from "../gate/breakpoints.ts";
 import type { Play } from "../play.ts";
+import { abandonAt } from "./abandoned-key.ts";
 import { ArmedBreakpoint } from "./armed-breakpoint.ts";
 import { Rival } from "./rival.ts";
 import { HOLD_MS } from "./rival-waits.ts";
@@ -35,8 +36,10 @@ async function pauseFor(
     otherWaitsAt,
     timesOutWithinMs,
     otherFails,
+    failsFirstAt,
   }: StepOf<"overtake">,
 ): Promise<boolean> {
+  if (failsFirstAt && !(await abandonAt(play, held, failsFirstAt, (pauseMs ?? 0) / 2))) return false;
   const [rival, nextRival] = [new Rival(play, other), new Rival(play, third, false)];
   const first = deferred();
   const onHit: Breakpoint["onHit"] = async (process) => {
@@ -60,7 +63,7 @@ async function pauseFor(
   };
   const breakpoint = new ArmedBreakpoint(play, { at, isAfter: isAfter ?? false, onHit });
   try {
-    await play.send([held], 0, { delayMs: timesOutWithinMs ?? 0 });
+    if (!failsFirstAt) await play.send([held], 0, { delayMs: timesOutWithinMs ?? 0 });
     if (!(await breakpoint.untilHit())) return false;
     if (timesOutWithinMs !== undefined) return rival.ended !== undefined;
     return (!otherWaitsAt || rival.hasWaited) && (!otherFails || rival.hasFailed);

@@ -17,6 +17,7 @@ export interface RestoredTable {
   readonly source: string;
   readonly key: readonly string[];
   readonly unique: readonly string[];
+  readonly isUnlogged: boolean;
   readonly columns: readonly (TypedColumn & { quoted: string; isGenerated: boolean })[];
   /** Statements that disable and enable the triggers that fire even in the replica role. */
   readonly triggers: readonly { off: string; on: string }[];
@@ -54,7 +55,7 @@ export const SCHEMA_MARK = `
 
 const TABLES = `
   select ${NAMES}, format('%s %I.%I', case relkind when 'r' then 'only' end, nspname, relname) as source,
-    t.oid::text as id, concat_ws(' ', relfilenode, relnatts,
+    relpersistence = 'u' as "isUnlogged", t.oid::text as id, concat_ws(' ', relfilenode, relnatts,
       array(select pg_relation_filenode(relid) from pg_partition_tree(t.oid) where relkind = 'p' order by 1)) as storage,
     array(select attname::text from pg_constraint join pg_attribute on attrelid = conrelid and attnum = any(conkey)
       where conrelid = t.oid and contype = 'p' order by attnum) as key,

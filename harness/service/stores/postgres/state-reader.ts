@@ -272,8 +272,9 @@ export class StateReader implements AsyncDisposable {
   }
 
   #replace(table: RestoredTable, mark: string | null, versions: Map<string, Row>): void {
-    const { name, key, columns, unique } = table;
-    const fetched = tableOf([...versions.values()], key, this.#tables.get(name), typesOf(columns), unique);
+    const { name, key, columns, unique, isUnlogged } = table;
+    const read = tableOf([...versions.values()], key, this.#tables.get(name), typesOf(columns), unique);
+    const fetched = isUnlogged && !read.isUnlogged ? { ...read, isUnlogged } : read;
     const known = new KnownTable(withRowMap(fetched, this.#shared.of(name, fetched.rows)), versions);
     this.#known.set(name, { table: known, definition: this.#definitions.get(table) ?? "", mark, trigger: undefined });
   }

@@ -3,7 +3,7 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { sequenceTrial } from "../../../plans/route-plans.ts";
 import { Play } from "../../../play/play.ts";
-import type { Checkpoint } from "../../../play/state/checkpoint.ts";
+import { type Checkpoint, tablesIn } from "../../../play/state/checkpoint.ts";
 import { hasClientKey } from "../../experiments/life/key-life.ts";
 import type { JourneyRoute, Phase } from "../../journey-route.ts";
 import { AFTER_FAILURE } from "../common-gaps.ts";
@@ -16,15 +16,18 @@ const WAL_FLUSH_MS = 700;
 /** The time that PostgreSQL needs to notice that one of its processes was killed, and to stop the others. */
 const CRASH_DETECTION_MS = 200;
 
-/** Retries the request after a database crash. `--quick` skips this, because the database and the service must restart. */
+/** The database and the service must restart, so `--quick` does this only if the request writes an unlogged table. */
+export function getsDatabaseCrash({ request }: JourneyRoute, isQuick: boolean): boolean {
+  if (request.key === undefined || request.onceBy === undefined) return false;
+  const tables = tablesIn(request.after);
+  return !isQuick || request.changes.some(({ place }) => tables.get(place)?.isUnlogged);
+}
+
 export const tryDatabaseCrash: Phase = async (route, { isQuick }) => {
-  const { run, request, name, service, target, plays, checkpoints } = route;
-  if (isQuick || request.key === undefined || request.onceBy === undefined) return;
+  const { run, name, service, plays, checkpoints } = route;
+  if (!getsDatabaseCrash(route, isQuick)) return;
   const { database } = service.running.controls;
-  if (hasClientKey(route))
-    run.omitted.add("no key was tested under load or at a rate limit of the service: use `idemproof load`");
-  if (hasClientKey(route) && target.polls.size > 0)
-    run.omitted.add("no background recovery of an abandoned key was paused beyond its own lease");
+  if (hasClientKey(route)) run.omitted.add("no key was tested under load: use `idemproof load`");
   const leaveOpen = (reason: string) =>
     run.candidates.leaveOpen({ situation: "crash", id: "a crash of the database" }, `no database crashed: ${reason}`);
   if (database?.crash === undefined) return leaveOpen("that needs a PostgreSQL that Idemproof starts");

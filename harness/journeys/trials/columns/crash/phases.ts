@@ -2,12 +2,19 @@
 
 import { toPlay } from "../../../plans/planned-trial.ts";
 import type { CellList } from "../listed-phase.ts";
-import { RARE } from "../phase-sizes.ts";
+import { ifOnce, RARE } from "../phase-sizes.ts";
 import { killTrials } from "./candidates.ts";
-import { tryDatabaseCrash } from "./database-crash.ts";
+import { getsDatabaseCrash, tryDatabaseCrash } from "./database-crash.ts";
+import { tryEviction } from "./eviction.ts";
 import { tryKills } from "./kills.ts";
 
 export const CRASH: CellList["phases"] = [
+  {
+    title: "evicted keys",
+    play: tryEviction,
+    size: ifOnce(RARE),
+    scenarios: ["store-evicts"],
+  },
   {
     title: "kills",
     play: tryKills,
@@ -20,7 +27,7 @@ export const CRASH: CellList["phases"] = [
   {
     title: "crashes of the database",
     play: tryDatabaseCrash,
-    size: ({ isOnce, isQuick }) => Number(isOnce && !isQuick),
+    size: ({ route, isQuick }) => Number(getsDatabaseCrash(route, isQuick)),
     scenarios: ["database-crash"],
     restarts: true,
   },

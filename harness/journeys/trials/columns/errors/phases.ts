@@ -6,6 +6,7 @@ import { always, ifKey, ifOnce, keyChecks, RARE, rare, scaled } from "../phase-s
 import { errorTrials } from "./candidates.ts";
 import { tryDeadlocks, tryDeclines, tryDisconnects, tryOutages, tryThrottles } from "./failure-trials.ts";
 import { tryLookups } from "./lookup-trials.ts";
+import { tryRateLimit } from "./rate-limit.ts";
 import { tryRetryErrors } from "./retry-errors.ts";
 import { tryRetryRaces } from "./retry-races.ts";
 import { tryErrors, tryLostResponse } from "./step-errors.ts";
@@ -67,6 +68,14 @@ export const ERRORS: CellList["phases"] = [
     play: tryLostResponse,
     size: () => 1,
     scenarios: ["client-network", "client-disconnects"],
+    needsFirstEnvironment: true,
+  },
+  {
+    title: "the service's own rate limit",
+    play: tryRateLimit,
+    size: ifKey(RARE),
+    effort: 8,
+    scenarios: ["throttled-clients"],
     needsFirstEnvironment: true,
   },
   { title: "the key after an error", ...keyChecks(true), after: ["checks of the key"] },

@@ -19,6 +19,7 @@ import { leasedEffect } from "../../keys/key-experiments.ts";
 import { hasUnseenWrites } from "../common-gaps.ts";
 import { handlerOf, tryAll } from "../try-plans.ts";
 import { leaseCandidates, pausesOf } from "./lease-candidates.ts";
+import { tryStalledRecovery } from "./stalled-recovery.ts";
 
 export const tryExpiredLeases: Phase = async (route, { triesJob }) => {
   const { run, contract, service, requests, baselines, target } = route;
@@ -45,7 +46,9 @@ export const tryExpiredLeases: Phase = async (route, { triesJob }) => {
     if (typeof why === "string") run.candidates.leaveOpen({ situation: "lease", id }, why);
     else run.candidates.settle({ situation: "lease", id }, why);
   await tryAll(run, plans);
-  if (safeMs !== undefined && first && isOnce && !run.hasFailed("lease")) await tryTakeovers(route, first, safeMs);
+  if (safeMs === undefined || first === undefined || !isOnce) return;
+  if (!run.hasFailed("lease")) await tryTakeovers(route, first, safeMs);
+  if (!run.hasFailed("lease")) await tryStalledRecovery(route, handler, safeMs);
 };
 
 /**

@@ -1,0 +1,32 @@
+import { expect, test } from "vitest";
+import { type Case, playPhase, type Sketch } from "./stand-in-route.ts";
+
+const RETRY = "A with the key of a 429";
+
+/** A service that refuses each client of the crowd, and gives `later` to the three requests after the limit. */
+function limited(...later: readonly string[]): Sketch {
+  const play = {
+    send: async (names: readonly string[]) => names.map((member) => ({ member, status: 429 })),
+    ageTo: async () => undefined,
+    setting: { service: { target: { file: {} } } },
+    trial: { plan: {} },
+  };
+  const end = { responses: later.map((status) => ({ status: Number(status) })) };
+  return {
+    source: "app.use(rateLimit())",
+    plays: { begin: async () => play, keepAs: async () => undefined, send: async () => ({ end }) },
+  };
+}
+
+test.for<Case>([
+  [
+    "a key that keeps its 429 gets a trial",
+    limited("429", "201", "429"),
+    [`${RETRY} > A > ${RETRY} expects=[${RETRY},A]`],
+  ],
+  ["a retry that is served needs none", limited("201", "201", "201"), []],
+  ["a limit that does not end stays open", limited("429", "429", "429"), ["limit: a retry after the rate limit"]],
+  ["code without a rate limit gets no crowd", { ...limited("429", "201", "429"), source: "" }, []],
+])("%s", async ([, sketch, lines]) => {
+  expect((await playPhase("the service's own rate limit", sketch)).lines).toEqual(lines);
+});
