@@ -1,6 +1,7 @@
 import { describe, expect, test } from "vitest";
-import { loadSketches } from "../../dev/testing/load-sketch.ts";
+import { loadSketch, loadSketches } from "../../dev/testing/load-sketch.ts";
 import { loadPage } from "./html/load-page.tsx";
+import { limitOf } from "./load-limit.ts";
 import { stepTable } from "./load-lines.ts";
 import { loadMarkdown } from "./load-markdown.ts";
 import type { LoadReport } from "./load-report.ts";
@@ -12,6 +13,20 @@ test("the table leaves out a failed trial below the rate that held", () => {
   const steps = search.steps.map((step, at) => (at === 0 ? { ...step, isHeld: false, keepsUp: false } : step));
   const trials = stepTable({ ...search, steps }).filter(([name]) => name === "search");
   expect(trials.map(([, rate]) => rate)).toEqual(["900"]);
+});
+
+test("a service did not break at a rate that it failed while cold, and held later", () => {
+  const report = loadSketch(
+    [
+      ["search", 700],
+      ["search", 800],
+      ["search", 900],
+      ["confirm", 600],
+    ],
+    { held: 3 },
+  );
+  const steps = report.steps.map((step, at) => (at === 0 ? { ...step, isHeld: false } : step));
+  expect(limitOf({ ...report, steps }).broken?.offeredRate).toBe(900);
 });
 
 describe.each([

@@ -17,13 +17,15 @@ export interface Limit {
   readonly late: LoadStep | null;
 }
 
-/** The steps that test a rate, lowest rate first. Omits steps that failed during a fault. */
+/** The steps that test a rate, lowest rate first. Omits steps that failed during a fault, and short trials that a later one refuted. */
 export function rateSteps({ steps, disruptions }: LoadReport): LoadStep[] {
   const faults = disruptions.filter(({ id }) => id !== "overload");
   const hasFault = ({ atMs, durationMs }: LoadStep): boolean =>
     faults.some((fault) => fault.atMs < atMs + durationMs && fault.untilMs + (fault.recoveryMs ?? 0) > atMs);
+  const isRefuted = ({ kind, atMs, offeredRate }: LoadStep): boolean =>
+    kind === "search" && steps.some((one) => one.isHeld && one.atMs > atMs && one.offeredRate >= offeredRate);
   return steps
-    .filter((step) => RATE_KINDS.includes(step.kind) && (step.isHeld || !hasFault(step)))
+    .filter((step) => RATE_KINDS.includes(step.kind) && (step.isHeld || !(hasFault(step) || isRefuted(step))))
     .sort((one, other) => one.offeredRate - other.offeredRate);
 }
 

@@ -21,8 +21,10 @@ const AGREEMENT = 1.05;
 const OF_CAPACITY = { beyond: 1.15, held: 0.98 };
 /** After this many measurements of the capacity that disagree, the search takes their median. */
 const MEASUREMENTS_MAX = 5;
-/** A service that serves less than a rate that it has held, divided by this, was paused or has collapsed. */
+/** A service that serves less than expected by this factor was paused or has collapsed. */
 const LOSS_MAX = 1.5;
+/** By chance, a fine trial may hold this many times the capacity. */
+const LUCK_MAX = 1.12;
 const TRIALS_MAX = 30;
 const CONFIRMATIONS_MAX = 8;
 const ROUNDS_MAX = 4;
@@ -55,15 +57,17 @@ export async function highestRate(trial: Trial, journeyMs = 0): Promise<number |
 
 /** Finds the highest rate up to `candidate` that passes a long trial. `known` has passed one, or is 0. */
 async function confirmed(trial: Trial, candidate: number, known: number): Promise<number | null> {
-  let [rate, held, failed] = [candidate, known, Infinity];
+  let [rate, held, failed, precision] = [candidate, known, Infinity, AGREEMENT];
   for (let count = 0; count < CONFIRMATIONS_MAX; count += 1) {
     const result = await trial(rate, "confirm");
     if (result === "unknown") return null;
+    const served = capacityIn(result, Math.max(held, rate / LOSS_MAX), rate / PRECISION);
     if (result === "held") held = rate;
-    else failed = rate;
-    if (held > 0 && (failed === Infinity || failed <= held * AGREEMENT)) break;
-    const lower = Math.min(rate / PRECISION ** (2 ** count), capacityIn(result, rate, rate) ?? rate);
-    rate = held === 0 ? Math.max(RATE_MIN, rounded(lower)) : nextRate(held, failed);
+    else [failed, precision] = [rate, served === undefined ? AGREEMENT : OF_CAPACITY.beyond];
+    if (held > 0 && (failed === Infinity || failed <= held * precision)) break;
+    const lower = served === undefined ? rate / PRECISION ** (2 ** count) : served * OF_CAPACITY.held;
+    const hasGuess = held === 0 || (served !== undefined && lower > held * AGREEMENT);
+    rate = hasGuess ? Math.max(RATE_MIN, rounded(lower)) : nextRate(held, failed);
   }
   return held;
 }
@@ -75,35 +79,38 @@ async function confirmed(trial: Trial, candidate: number, known: number): Promis
  */
 async function candidateOf(trial: Trial, firstRate: number, known: number): Promise<number | null> {
   let [rate, held] = [firstRate, known];
+  /** The lowest capacity that fits the rates that held. A rough trial may hold well above the capacity. */
+  let least = 0;
   let capacities: readonly number[] = [];
   let failures: readonly number[] = [];
   for (let count = 0; count < TRIALS_MAX && held < RATE_MAX; count += 1) {
-    const isRough = known === 0 && capacities.length === 0 && failures.every((one) => one === rate);
+    const isRough = (known === 0 || count > 0) && capacities.length === 0 && failures.every((one) => one === rate);
     const result = await trial(rate, isRough ? "rough" : "fine");
     if (result === "unknown") return null;
-    const wasMeasuring = capacities.length > 0;
-    const served = capacityIn(result, rate, held);
+    // The service holds more than its measured capacity, so it was cold or paused in the trials that failed.
+    if (result === "held" && capacities.length > 0) failures = [];
+    const served = capacityIn(result, least, capacities.length > 0 ? Infinity : rate / PRECISION);
     if (known > 0 && count === 0 && result !== "held" && (served ?? 0) * OF_CAPACITY.held <= known * AGREEMENT) break;
     capacities = served === undefined ? [] : [...capacities, served];
     const capacity = agreedOf(capacities);
     if (capacity !== undefined) return rounded(capacity * OF_CAPACITY.held);
-    if (result === "held") held = rate;
+    if (result === "held") [held, least] = [rate, Math.max(least, rate / (isRough ? LOSS_MAX : LUCK_MAX))];
     failures = result === "held" ? failures.filter((one) => one > rate) : [...failures, rate];
     const failed = Math.min(...failures);
     const isClose = failed <= held * PRECISION || failed <= RATE_MIN;
     if (isClose && failures.filter((one) => one === failed).length > 1) break;
-    const isUnsure = isClose || (failures.length === 1 && (wasMeasuring || failed === GROWTH * held));
+    const isUnsure = isClose || (failures.length === 1 && failed === GROWTH * held);
     if (served !== undefined) rate = rounded(served * OF_CAPACITY.beyond);
     else rate = isUnsure ? failed : nextRate(held, failed);
   }
   return held;
 }
 
-/** A trial shows the capacity only if the service fell behind. */
-function capacityIn(result: TrialResult, rate: number, held: number): number | undefined {
+/** A service that served more than `most` has not fallen behind, and so has not shown its capacity. */
+function capacityIn(result: TrialResult, least: number, most: number): number | undefined {
   if (typeof result === "string") return undefined;
   const { servedRate } = result;
-  const isLikely = servedRate >= Math.max(RATE_MIN, held / LOSS_MAX) && servedRate * PRECISION <= rate;
+  const isLikely = servedRate >= Math.max(RATE_MIN, least) && servedRate <= most;
   return isLikely ? servedRate : undefined;
 }
 

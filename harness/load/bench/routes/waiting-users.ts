@@ -66,7 +66,7 @@ export class WaitingUsers {
         coming += 1;
         const from = this.#before.findLastIndex((queue, at) => at < goal && queue.length > 0);
         await this.#play(this.#before[from]?.shift() ?? new User(this.#count++), Math.max(0, from), goal);
-        onUser();
+        if (goal > 0) onUser();
       }
     });
     return goal > 0 && coming > had;
