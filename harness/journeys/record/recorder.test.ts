@@ -73,6 +73,26 @@ test.each([true, false])("a service gets its own address as Host only if it refu
   expect(await sendOnce(await open(), requests[0] ?? expect.unreachable(), options)).toMatchObject({ status: 200 });
 });
 
+test("a request whose Host is refused is recorded once, with the service's own, although the health check takes any", async () => {
+  const server = createServer(({ url, headers, socket }, response) => {
+    const isRefused = url !== "/health" && headers.host !== `127.0.0.1:${socket.localPort}`;
+    response.writeHead(isRefused ? 403 : 200).end(isRefused ? "Invalid Host header" : "ok");
+  });
+  await once(server.listen(0, "127.0.0.1"), "listening");
+  onTestFinished(() => server.close().closeAllConnections());
+  const service = new URL(`http://127.0.0.1:${(server.address() as AddressInfo).port}`);
+  const requests: HttpRequest[] = [];
+  await using recorder = await Recorder.open(service, 0, async (request, send) => {
+    await send();
+    requests.push(request);
+  });
+  await recorder.checkHost("GET /health");
+  const response = await fetch(recorder.url, { method: "POST", body: "an order" });
+  expect([response.status, requests.length]).toEqual([200, 1]);
+  const options = { timeoutMs: 60_000, signal: new AbortController().signal };
+  expect(await sendOnce(service, requests[0] ?? expect.unreachable(), options)).toMatchObject({ status: 200 });
+});
+
 test("parallel requests pass one at a time", async () => {
   const { seen, recorder } = await recording();
   await Promise.all([1, 2, 3].map((number) => fetch(recorder.url, { method: "POST", body: `${number}` })));

@@ -27,6 +27,11 @@ const TURN_MS = 20_000;
 const HOST_CHECK_MS = 5_000;
 /** The headers that name the recorder. They change together, because CSRF checks compare them. */
 const NAMES_HOST = /^(host|origin|referer)$/i;
+/** How a guard against DNS rebinding refuses a request, before any handler runs. */
+const HOST_REFUSAL = {
+  statuses: [400, 403, 421],
+  text: /\b(invalid|untrusted|disallowed) ?(http_)?host\b|\bhost header\b/i,
+};
 const THIS_MACHINE = /^(localhost|[\w.-]+\.localhost|127\.0\.0\.1|\[::1\])(:\d+)?$/i;
 /** Request headers that allow a cached or compressed response, in which ids and tokens could not be read. */
 const HIDES_VALUES = /^(accept-encoding|if-none-match|if-modified-since)$/i;
@@ -122,21 +127,28 @@ export class Recorder implements AsyncDisposable {
       return void response
         .writeHead(413, { connection: "close" })
         .end(`Idemproof: the client ${this.limits.refusal}\n`);
-    const request = exactRequest(
-      method,
-      url,
-      this.#headersOf(incoming).filter(
-        ([name]) => !HOP_BY_HOP.test(name) && !(this.#isLinking && HIDES_VALUES.test(name)),
-      ),
-      body,
-    );
+    const isForwarded = (name: string) => !HOP_BY_HOP.test(name) && !(this.#isLinking && HIDES_VALUES.test(name));
+    const received = () =>
+      exactRequest(
+        method,
+        url,
+        this.#headersOf(incoming).filter(([name]) => isForwarded(name)),
+        body,
+      );
+    const request = received();
+    // The health check may be exempt from the service's check of `Host`. The recording keeps only the accepted request.
+    const useOwnHost = (): void => {
+      this.#needsOwnHost = true;
+      Object.assign(request, received());
+    };
+    const onHostRefusal = this.#needsOwnHost ? undefined : useOwnHost;
     let release = (): void => undefined;
     const recorded = new Promise<void>((resolve) => {
       release = resolve;
     });
     const turn = this.#isLinking ? Promise.resolve() : this.#line;
     this.#line = turn.then(() =>
-      this.#around(request, (onResponse) => this.#forward(request, response, recorded, onResponse)),
+      this.#around(request, (onResponse) => this.#forward(request, response, recorded, onResponse, onHostRefusal)),
     );
     // On an error, only close the connection. `drained()` rethrows the error.
     await this.#line.then(release, () => response.destroy());
@@ -171,14 +183,17 @@ export class Recorder implements AsyncDisposable {
 
   /**
    * Forwards a request.
+   * If the service refuses its `Host`, `onHostRefusal` changes the request, which is then sent once more.
    * The response is held until the checkpoint is taken, so that the test's next writes stay out of the checkpoint.
    */
   #forward(
-    { method, path, exact }: HttpRequest,
+    request: HttpRequest,
     response: ServerResponse,
     recorded: Promise<void>,
     onResponse?: OnResponse,
+    onHostRefusal?: () => void,
   ): Promise<Outcome | null> {
+    const { method, path, exact } = request;
     const { host, hostname, port } = this.#service;
     const ownPort = this.url.port;
     return new Promise((resolve) => {
@@ -203,6 +218,11 @@ export class Recorder implements AsyncDisposable {
         const reader = new ResponseReader(undefined, true);
         const begun = (): ServerResponse => (response.headersSent ? response : response.writeHead(status, headers));
         const held = await passLargeBody(answer, reader, begun);
+        const isRefused = HOST_REFUSAL.statuses.includes(status) && HOST_REFUSAL.text.test(String(held));
+        if (onHostRefusal && isRefused && !response.headersSent) {
+          onHostRefusal();
+          return resolve(this.#forward(request, response, recorded, onResponse));
+        }
         onResponse?.(status, headers, response.headersSent ? Buffer.alloc(0) : held);
         resolve(reader.outcome(status, responseHeaders(answer.headers)));
         await recorded;
