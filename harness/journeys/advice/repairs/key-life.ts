@@ -3,11 +3,14 @@
  * If plain retries and errors pass, each has one likely cause.
  */
 import type { FaultForm } from "../../../model/run/fault-form.ts";
+import { RETRY_AFTER_429 } from "../../../model/run/trial-identity.ts";
 import { isAt, isCall, isLasting, isRemoval, isSameActor, isWrite } from "../../../report/trace/timeline.ts";
 import { keyStatementsOf } from "./key-layer.ts";
 import { isFirstAccepted, type Repair, type Seen } from "./seen.ts";
 
 type Words = Pick<Repair, "id" | "title" | "text">;
+
+type Situation = "retention" | "crash" | "eviction" | "recovery" | "limit" | "replica" | "lease";
 
 const REPAIRS = {
   deadlock: {
@@ -45,6 +48,21 @@ const REPAIRS = {
     title: "detect retries by a record that is as durable as the effect",
     text: "Memory or an unlogged table loses a key while its effect stays. Keep the key in a logged table.",
   },
+  eviction: {
+    id: "durable-keys",
+    title: "look a key up in its table if Redis does not know it",
+    text: "Redis may evict a key while its effect stays. A key that is missing there must not start the work again.",
+  },
+  recovery: {
+    id: "fence-stalled-work",
+    title: "let a recovery commit only while it still holds the key",
+    text: "Give each takeover a new token. Complete the key with `where token = …` in the transaction of the work, and roll back if no row matches.",
+  },
+  limit: {
+    id: "retry-after-throttling",
+    title: "let a throttled request run when the limit is over",
+    text: "That request has not run. Free its key after a 429, or refuse it before you claim the key.",
+  },
   replica: {
     id: "share-keys",
     title: "keep the keys where every replica sees them",
@@ -55,7 +73,7 @@ const REPAIRS = {
     title: "free an abandoned key within the promised lease",
     text: "Shorten the lease, or correct `contract.leaseMs`.",
   },
-} satisfies Record<Exclude<FaultForm, "timeout"> | "retention" | "crash" | "replica" | "lease", Words>;
+} satisfies Record<Exclude<FaultForm, "timeout"> | Situation, Words>;
 
 export function keyLifeRepair(seen: Seen): Repair | undefined {
   const cause = causeOf(seen);
@@ -89,7 +107,10 @@ function causeOf({ trial: { plan, fault, end }, violation }: Seen): keyof typeof
   if (plan?.crossesReplicas) return "replica";
   if (plan?.patienceMs !== undefined) return violation.harm === "twice" ? undefined : "lease";
   if (end.identity?.family === "retention") return "retention";
+  if (plan?.start && "hasEvicted" in plan.start) return "eviction";
   if (end.identity?.family === "database-crash") return "crash";
+  if (end.identity?.name === RETRY_AFTER_429.name) return "limit";
+  if (violation.harm === "twice" && plan?.steps.some((step) => "failsFirstAt" in step)) return "recovery";
   if (fault?.form === "timeout") return undefined;
   // A duplicate after a deadlock, a 429, or an outage has the same causes as after any error,
   // so leave it to the general rules.
