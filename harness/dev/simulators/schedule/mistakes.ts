@@ -102,9 +102,17 @@ export const overtaken: Mistakes = ({ log }) => {
       one.phase.situation === "races" &&
       plays.slice(0, at).some(({ phase, route }) => phase === one.phase && route === one.route);
     const earlier = plays.slice(0, at).find((other) => stageOf(other) > Math.max(stageOf(one), isLaterRace ? 2 : 0));
-    return earlier ? `${earlier.id} ran before ${one.id}` : [];
+    return earlier && !awaitedMinorLoss(log, one, earlier) ? `${earlier.id} ran before ${one.id}` : [];
   });
 };
+
+/** Whether the trial's cell follows errors of its route whose minor loss was still unconfirmed when `earlier` ran. */
+function awaitedMinorLoss(log: Simulation["log"], { route, phase }: WorldTrial, earlier: WorldTrial): boolean {
+  const { follows = [] } = CELLS[phase.situation];
+  return log
+    .slice(log.findIndex(({ trial }) => trial === earlier))
+    .some((one) => isPostponable(one) && one.trial?.route === route && follows.includes(one.trial.phase.title));
+}
 
 function isPostponable({ trial, isSecondPlay }: Simulation["log"][number]): boolean {
   return isSecondPlay === true && trial?.outcome === "minor" && trial.phase.mayPostpone === true;
