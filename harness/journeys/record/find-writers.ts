@@ -127,7 +127,8 @@ export async function playWriter(
   // Once the service is known to cache its sessions, a play without an alias may look right by chance.
   const fresh =
     target.aliases.needed && levels().includes("customers") ? await playWith({ aliases: "customers" }) : undefined;
-  const { setting, first: shifted } = fresh?.first.result === "equal" ? fresh : await playWith({});
+  const plain = fresh?.first.result === "equal" ? fresh : await playWith({});
+  const { setting, first: shifted } = (await withoutItsSchemas(target, request, plain, () => playWith({}))) ?? plain;
   if (shifted.result === "differs") setting.plays.restoring = { ...restoring, keepsTimes: true };
   const first = shifted.result === "differs" ? await firstPlaysOf(setting) : shifted;
   for (const aliases of (first.result !== "equal" && request.way !== "") || first.result === "differs"
@@ -141,6 +142,21 @@ export async function playWriter(
   const isRefused = [shifted, first].every((one) => one.result !== "equal" && one.isRefused);
   const writer: Writer = { request, setting, ...(first.result !== "equal" && { problem: first.reason, isRefused }) };
   return { writer, first };
+}
+
+/** If a request that creates a schema differs from its recording, tries restores that take the schema away. */
+async function withoutItsSchemas<Played extends { readonly first: FirstPlays }>(
+  { state }: RestorableTarget,
+  { before, after }: JourneyRequest,
+  { first }: Played,
+  playAgain: () => Promise<Played>,
+): Promise<Played | undefined> {
+  const createsSchema = after.states.some((one, at) => (one.schemaCount ?? 0) > (before.states[at]?.schemaCount ?? 0));
+  if (first.result !== "differs" || !createsSchema || state.removesSchemas) return undefined;
+  state.removesSchemas = true;
+  const again = await playAgain();
+  state.removesSchemas = again.first.result === "equal";
+  return state.removesSchemas ? again : undefined;
 }
 
 /** How long after its response a handler may still write, as far as the recording shows. */

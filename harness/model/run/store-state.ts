@@ -71,6 +71,10 @@ export interface StoreState {
    * Queues then keep their jobs, and their timers are backdated too.
    */
   readonly agedMs?: number;
+  /** How many schemas a PostgreSQL database has. */
+  readonly schemaCount?: number;
+  /** Tells `write` to take away the schemas that this state lacks. Otherwise it only empties their tables. */
+  readonly removesSchemas?: true;
   /** The mock responses that may depend on earlier trials, in order, since the recording began. */
   readonly doubts?: readonly Doubt[];
   readonly guesses?: readonly (GuessedReply & { readonly dependency: string })[];

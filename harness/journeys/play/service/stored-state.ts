@@ -52,6 +52,8 @@ export class StoredState {
   isEdited = false;
   /** Makes the next restore restart the service, which may hold a lock, or be in the middle of a broken trial. */
   isRestartDue = false;
+  /** Whether a restore takes away later schemas. That harms a service which creates a schema once and remembers it. */
+  removesSchemas = false;
   /** The store of each read that succeeded only after a restart, because the service kept a lock. */
   readonly blockedReads: string[] = [];
   readonly #target: Restorable;
@@ -222,8 +224,9 @@ export class StoredState {
     const { aliases, stores } = this.#target;
     this.#justTaken = undefined;
     return settleAll(
-      aliases.toStores(states).map(async (state, at) => {
+      aliases.toStores(states).map(async (given, at) => {
         const store = stores.stores[at];
+        const state = this.removesSchemas ? { ...given, removesSchemas: true as const } : given;
         return store?.writeAndRead ? store.writeAndRead(state) : void (await store?.write(state));
       }),
     );

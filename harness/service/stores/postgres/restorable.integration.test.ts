@@ -72,6 +72,22 @@ testRestoring(
   { isSql: true },
 );
 
+test("a schema that a request creates can be taken away, and comes back with a later checkpoint", async () => {
+  const create = (name: string) =>
+    service.query(`create schema "Tenant"; create table "Tenant".users as select '${name}' as name`);
+  const before = { ...(await store.read()), removesSchemas: true } as const;
+  await create("recorded");
+  const after = { ...(await store.read()), removesSchemas: true } as const;
+  for (const name of ["first trial", "second trial"]) {
+    await store.write(before);
+    await create(name);
+  }
+  await store.write(after);
+  expect((await service.query('select name from "Tenant".users')).rows).toEqual([{ name: "recorded" }]);
+  await store.write(before);
+  expect((await store.read()).tables.has("Tenant.users")).toBe(false);
+});
+
 test("a user who may not switch off triggers is told the grant", async () => {
   await service.query("create user plain password 'plain'");
   const plain = Object.assign(new URL(url), { username: "plain", password: "plain" });

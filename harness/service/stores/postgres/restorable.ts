@@ -7,6 +7,7 @@ import type { DatabaseList, OpenedDatabase } from "../further-databases.ts";
 import { RESTORE_LOCK_MS, type Rewrite, rewriteOf } from "../restoring.ts";
 import { type ListedDatabase, listingFor } from "./database-list.ts";
 import { restoringLargeObjects } from "./large-objects.ts";
+import { LaterSchemas } from "./later-schemas.ts";
 import { literalOf } from "./literal.ts";
 import { NO_FUNCTION } from "./quick-reading.ts";
 import { type RenewedSession, renewedSession } from "./renewed-session.ts";
@@ -55,6 +56,7 @@ class RestorableDatabase implements OpenedDatabase {
   readonly #sessions: RenewedSession;
   /** Each reading builds on the one before it. */
   readonly #queue = new SerialQueue();
+  readonly #laterSchemas = new LaterSchemas();
   #session: PostgresSession;
   #reader: StateReader;
   #listing: string | undefined;
@@ -74,11 +76,12 @@ class RestorableDatabase implements OpenedDatabase {
     await this.writeAndRead(state);
   }
 
-  writeAndRead(state: StoreState): Promise<StoreState> {
-    return this.#attempt(async () => {
+  async writeAndRead(state: StoreState): Promise<StoreState> {
+    const written = await this.#attempt(async () => {
       const quick = await this.#reader.readQuickly(BEGIN);
       const present = quick ?? (await this.#reader.read());
-      const { tables, sequences } = this.#reader.schema;
+      const { tables, sequences, namespaces } = this.#reader.schema;
+      if (await this.#laterSchemas.restore(this.#session, namespaces, state)) return undefined;
       const ofTables = tables.flatMap((table) => {
         const rewrite = rewriteOf(present.tables.get(table.name), state.tables.get(table.name));
         return rewrite === null ? [] : this.#rewriting(table, rewrite);
@@ -101,6 +104,8 @@ class RestorableDatabase implements OpenedDatabase {
       await this.#session.query(statements.join(";"));
       return this.#readInFull();
     });
+    // The schemas have changed, so their rows come next.
+    return written ?? this.writeAndRead(state);
   }
 
   async databaseList(): Promise<DatabaseList> {

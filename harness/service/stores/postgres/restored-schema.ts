@@ -32,7 +32,11 @@ export interface Sequence extends Readonly<Record<"name" | "stored" | "start" | 
   readonly table: string | null;
 }
 
+/** A schema in the sense of SQL. Its name is quoted. */
+export type Namespace = Readonly<Record<"name" | "id", string>>;
+
 export interface Schema {
+  readonly namespaces: readonly Namespace[];
   readonly tables: readonly RestoredTable[];
   readonly sequences: readonly Sequence[];
   readonly idTables: ReadonlyMap<string, string>;
@@ -50,6 +54,7 @@ const NAMES = `case nspname when 'public' then relname::text else nspname || '.'
 export const SCHEMA_MARK = `
   with own as (select oid, xmin from pg_class where oid >= 16384 and relpersistence <> 't' and relkind in ('r', 'p', 'S'))
   select concat_ws(' ', (select sum(hashtext(xmin::text)) from own),
+    (select sum(hashtext(xmin::text)) from pg_namespace where oid >= 16384 and ${IS_OF_USER}),
     (select sum(hashtext(xmin::text)) from pg_attribute
       where attrelid >= 16384 and attnum > 0 and (attrelid in (select oid from own)) is true)) as mark`;
 
@@ -92,11 +97,14 @@ const SEQUENCES = `
     left join pg_depend owner on classid = 'pg_class'::regclass and objid = t.oid and deptype in ('a', 'i') and refobjsubid > 0
   where ${IS_OF_USER} order by 1`;
 
+const NAMESPACES = `select quote_ident(nspname) as name, oid::text as id from pg_namespace where ${IS_OF_USER} order by 1`;
+
 export async function readSchema(session: PostgresSession): Promise<Schema> {
   const tables = (await session.query<RestoredTable>(TABLES)).rows.filter(({ columns }) => columns.length > 0);
   const { rows: sequences } = await session.query<Sequence>(SEQUENCES);
   const pairs = sequences.flatMap((one) =>
     tables.filter(({ id }) => id === one.table).map(({ name }) => [one.name, name] as const),
   );
-  return { tables, sequences, idTables: new Map(pairs) };
+  const { rows: namespaces } = await session.query<Namespace>(NAMESPACES);
+  return { namespaces, tables, sequences, idTables: new Map(pairs) };
 }

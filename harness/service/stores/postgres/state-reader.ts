@@ -15,7 +15,7 @@ import {
   readLargeObjects,
 } from "./large-objects.ts";
 import { type Cells, QuickReading } from "./quick-reading.ts";
-import { type RestoredTable, readSchema, SCHEMA_MARK, type Schema } from "./restored-schema.ts";
+import { type Namespace, type RestoredTable, readSchema, SCHEMA_MARK, type Schema } from "./restored-schema.ts";
 import type { PostgresSession } from "./session.ts";
 import { conditionOf, hasOwnPages, listOf, selectMarkOf, selectNextOf, selectOf, VERSION } from "./table-queries.ts";
 import { WriteLog } from "./write-log.ts";
@@ -41,6 +41,7 @@ export interface Hidden {
   /** The materialized views. */
   readonly views: readonly View[];
   readonly largeObjects: readonly LargeObject[];
+  readonly namespaces: readonly Namespace[];
 }
 
 /** The bound on `oid` leaves out the system's objects, so that the server can use an index. */
@@ -53,8 +54,8 @@ const UNUSED = "select array(select id::text from unnest($1::oid[]) id where pg_
 const BATCH_ROWS = 10_000;
 
 export class StateReader implements AsyncDisposable {
-  schema: Schema = { tables: [], sequences: [], idTables: new Map() };
-  hidden: Hidden = { views: [], largeObjects: [] };
+  schema: Schema = { namespaces: [], tables: [], sequences: [], idTables: new Map() };
+  hidden: Hidden = { views: [], largeObjects: [], namespaces: [] };
   /** The other databases that the latest quick read listed, and the `performance.now()` at which that read began. */
   listed: { readonly databases: readonly ListedDatabase[]; readonly at: number } | undefined;
   readonly #session: PostgresSession;
@@ -122,6 +123,7 @@ export class StateReader implements AsyncDisposable {
       this.hidden = {
         views: (await this.#session.query<View>({ name: "views", text: VIEWS })).rows,
         largeObjects: await readLargeObjects(this.#session, this.hidden.largeObjects),
+        namespaces: this.schema.namespaces,
       };
       await this.#readTables();
       this.#snapshot = snapshot;
@@ -159,7 +161,8 @@ export class StateReader implements AsyncDisposable {
 
   #stateWith(next: readonly (string | null)[]): StoreState {
     const counters = new Map(this.schema.sequences.map(({ name }, at) => [name, BigInt(next[at] ?? 0)]));
-    return { tables: this.#tables, hidden: this.hidden, counters, idTables: this.schema.idTables };
+    const { idTables, namespaces } = this.schema;
+    return { tables: this.#tables, hidden: this.hidden, counters, idTables, schemaCount: namespaces.length };
   }
 
   async #readSchema(mark: string): Promise<void> {
