@@ -4,7 +4,7 @@ import type { AttemptPlan, Scenario, Step } from "../harness/model/run/scenario.
 import { times } from "../harness/operations/plan/attempts.ts";
 import { barrierOf } from "../harness/operations/plan/bursts.ts";
 import { furtherEndpoints } from "../harness/operations/plan/further-endpoints.ts";
-import { bodyOf, keyOf } from "../harness/operations/plan/keys.ts";
+import { bodyOf, controlAtUrl, keyOf } from "../harness/operations/plan/keys.ts";
 import { needed } from "../harness/operations/plan/need.ts";
 import { TWO_CALLERS } from "../harness/operations/plan/needs.ts";
 
@@ -33,7 +33,7 @@ export default {
       ...times(samples, () => ({ ...endpoints[0], repeatsReference: context.repeatsReference })),
       ...furtherEndpoints(context, endpoints[0]),
     ];
-    return tested.flatMap(({ name: endpoint, repeatsReference = false }, index): readonly Step[] => {
+    const steps = tested.flatMap(({ name: endpoint, repeatsReference = false }, index): readonly Step[] => {
       const sample = index + 1;
       const ofAlice = (operation: string): AttemptPlan => ({ operation, endpoint, caller: alice });
       /**
@@ -61,5 +61,6 @@ export default {
         { do: "send", attempts: rivals },
       ];
     });
+    return [...steps, ...controlAtUrl(context, { endpoint: endpoints[0].name, caller: bob })];
   },
 } satisfies Scenario;

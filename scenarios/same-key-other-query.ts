@@ -3,7 +3,7 @@
 import type { AttemptPlan, Scenario } from "../harness/model/run/scenario.ts";
 import { attemptAt } from "../harness/operations/plan/attempts.ts";
 import { rivalsInTurnAndRacing } from "../harness/operations/plan/bursts.ts";
-import { bodyOf, keyOf } from "../harness/operations/plan/keys.ts";
+import { bodyOf, controlAtUrl, keyOf } from "../harness/operations/plan/keys.ts";
 import { endpointNeed, needed } from "../harness/operations/plan/need.ts";
 
 export default {
@@ -22,9 +22,9 @@ export default {
   ],
 
   plan(context) {
-    const { endpoints } = context;
+    const { endpoints, callers } = context;
     const endpoint = needed(endpoints.find(({ query }) => query !== null));
-    return rivalsInTurnAndRacing(context, (name): readonly AttemptPlan[] => {
+    const steps = rivalsInTurnAndRacing(context, (name): readonly AttemptPlan[] => {
       const first = attemptAt(context, endpoint.name, name);
       const second = {
         ...first,
@@ -35,5 +35,6 @@ export default {
       };
       return [first, second];
     });
+    return [...steps, ...controlAtUrl(context, { endpoint: endpoint.name, caller: callers[0], withQuery: true })];
   },
 } satisfies Scenario;

@@ -3,7 +3,7 @@ import type { AttemptPlan, Scenario, Step } from "../harness/model/run/scenario.
 import { SHARED_TEXT } from "../harness/model/target/operation.ts";
 import { times } from "../harness/operations/plan/attempts.ts";
 import { rivalsInTurnAndRacing } from "../harness/operations/plan/bursts.ts";
-import { keyOf } from "../harness/operations/plan/keys.ts";
+import { controlAtUrl, keyOf } from "../harness/operations/plan/keys.ts";
 import { SETUP } from "../harness/operations/plan/needs.ts";
 
 export default {
@@ -30,13 +30,15 @@ export default {
         { ...first, operation: `${first.operation}-other`, key: keyOf(first.operation), onOtherResource: true },
       ];
     };
-    if (context.direct)
-      return times(context.samples, (sample): Step => {
+    if (context.direct) {
+      const [{ name }] = context.endpoints;
+      const steps = times(context.samples, (sample): Step => {
         // One marker makes the bodies equal, so that only the route can tell the requests apart.
-        const [{ name }] = context.endpoints;
         const pair = rivals(name, `s${sample}`, { reference: `${name}-s${sample}` });
         return { do: "send", attempts: [...pair, ...pair] };
       });
+      return [...steps, ...controlAtUrl(context, { endpoint: name, caller, onOtherResource: true })];
+    }
     return context.endpoints
       .filter(({ hasSetup }) => hasSetup)
       .flatMap(({ name: endpoint, canShareText }): readonly Step[] => [

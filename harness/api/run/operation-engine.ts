@@ -17,6 +17,7 @@ import type { Target } from "../../model/target/target.ts";
 import { type Calibration, calibrate } from "../../operations/run/calibration/calibrate.ts";
 import { furtherRepeaters } from "../../operations/run/calibration/readiness.ts";
 import type { RunSize } from "../../operations/run/plan-context.ts";
+import { forFailingKey } from "../../operations/run/remote/keyless-check.ts";
 import { sizeFor } from "../../operations/run/run-plan.ts";
 import { runAll, type Stages } from "../../operations/run/running-order.ts";
 import { minimise } from "../minimise/minimise.ts";
@@ -66,12 +67,13 @@ export function runOperationEngine(
     await recordStart(stages, { ...options, found: { ...found, notes: [...(given.notes ?? []), ...found.notes] } });
 
     const { progress, isOwn, watch } = options;
+    const planned = found.hasFailingKey ? forFailingKey(scenarios) : scenarios;
     const judgement = await recordAndJudge(
       open,
       stages,
       options,
       (playing) =>
-        options.play?.(playing, scenarios, size, progress) ?? runAll(playing, scenarios, size, progress, isOwn, watch),
+        options.play?.(playing, planned, size, progress) ?? runAll(playing, planned, size, progress, isOwn, watch),
     );
 
     const afterwards = { ...options, stages, until: size.scenariosUntil };

@@ -69,7 +69,7 @@ export function freeTexts(operation: TargetOperation): readonly string[] {
   });
 }
 
-function outcomePointers({ outcome }: TargetOperation): readonly string[] {
+export function outcomePointers({ outcome }: TargetOperation): readonly string[] {
   return Array.isArray(outcome) ? outcome : Object.keys(outcome);
 }
 

@@ -1,5 +1,5 @@
 /** Keys that a plan chooses itself, instead of the UUID that each operation gets. */
-import type { AttemptPlan, PlanContext } from "../../model/run/scenario.ts";
+import type { AttemptPlan, PlanContext, Step } from "../../model/run/scenario.ts";
 
 /**
  * A placeholder in a key. `operations/run/sending/operation-names.ts` replaces it with 12 characters that are unique to the run
@@ -25,4 +25,15 @@ export function bodyOf(
 /** Another operation that reuses the key of `first` with a different payload. */
 export function withOtherPayload(first: AttemptPlan): AttemptPlan {
   return { ...first, operation: `${first.operation}-other`, key: keyOf(first.operation), payload: { kind: "other" } };
+}
+
+/**
+ * At a URL, sends a request that the scenario has sent with a used key once more, with a key of its own. That shows
+ * whether the used key has caused an error or a missing effect.
+ */
+export function controlAtUrl(
+  { direct }: PlanContext,
+  attempt: Omit<AttemptPlan, "operation" | "key">,
+): readonly Step[] {
+  return direct ? [{ do: "send", attempts: [{ ...attempt, operation: "other-alone" }] }] : [];
 }

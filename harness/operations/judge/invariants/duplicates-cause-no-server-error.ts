@@ -1,5 +1,6 @@
 /** Duplicates and bursts of distinct keys are ordinary load. They must cause no 5xx, timeout, or pool deadlock. */
 import { counted } from "../../../core/counted.ts";
+import { weighed } from "../../../model/judging/harm.ts";
 import type { History, Recorded } from "../../../model/run/history.ts";
 import { type Invariant, type Violation, verdictOf, violation } from "../../../model/run/invariant.ts";
 import { endpointOf, hasResponse, name } from "../../../model/run/responses.ts";
@@ -8,6 +9,7 @@ import { excerpt } from "../../../model/target/operation.ts";
 import { isTimeout } from "../evidence/excuses/errors.ts";
 import { excusesOf, isSlowness } from "../evidence/excuses/excuses.ts";
 import { explanationOf } from "../evidence/excuses/explanation.ts";
+import { successOnlyWithoutKey } from "../evidence/keys/key-controls.ts";
 import { operationIdentity } from "../evidence/keys/key-scope.ts";
 import { attemptsOfLastTry, isInLastTry } from "../evidence/tries.ts";
 
@@ -44,6 +46,9 @@ export const duplicatesCauseNoServerError = {
       }
     }
     if (failed.size > 0 && isKeylessHung) return { result: "inconclusive", reason: KEYLESS_TOO };
+    const [ofFirstKey] = failed.values();
+    const control = ofFirstKey && successOnlyWithoutKey(history);
+    if (control) return verdictOf(checked, [accuseKey(ofFirstKey, control)], "");
     const warning = failed.size === 0 ? warningOf(history) : null;
     if (warning !== null) return { result: "inconclusive", reason: warning, remedy: "run-again" };
     return verdictOf(
@@ -88,6 +93,16 @@ function accuse(failed: readonly Recorded[]): Violation {
       `${counted(failed.length - hung, "server error")}, ${hung} timed ` +
       `out${said === undefined ? "" : `; the first error was ${said.status} ${excerpt(said.body.text)}`}`,
   });
+}
+
+function accuseKey(failed: readonly Recorded[], control: Recorded): Violation {
+  const found = accuse(failed);
+  return {
+    ...found,
+    attempts: [control.attempt.id, ...found.attempts],
+    ...weighed("server-error", { retriesFail: true }),
+    message: "each request with a key got a server error, and the same request succeeded without a key",
+  };
 }
 
 function what([first]: readonly Recorded[]): string {

@@ -32,7 +32,8 @@ import {
 import { type Contract, matchesAny, patternsText } from "../../../model/target/contract.ts";
 import { isNeutral } from "../../../model/target/harm-only.ts";
 import { excerpt, excerptAround } from "../../../model/target/operation.ts";
-import { alwaysFails } from "../evidence/keys/failing-mismatch.ts";
+import { hasOwnEffect } from "../evidence/effects/own-effect.ts";
+import { alwaysFails, isSwallowed } from "../evidence/keys/key-controls.ts";
 import { carries, hasOrdinaryKey, isAfter, ownerOf } from "../evidence/keys/key-group.ts";
 import { contractFlagFor } from "../evidence/keys/mismatch-advice.ts";
 import { isClearChange, isToldApart } from "../evidence/keys/told-apart.ts";
@@ -132,7 +133,9 @@ function treatment(
   if (isAccepted(history, other)) {
     if (isOwnersResponse(history, owner, other, bodies)) return wrongResponse(owner, other);
     if (contract.mismatch !== "undocumented") return notRefused(history, owner, other, "succeeded");
-    return isHarmless(history, owner, other) && bodies.tellsExecutionsApart(owner) ? "right" : "unjudged";
+    if (!isHarmless(history, owner, other)) return "unjudged";
+    if (isSwallowed(history, owner, other)) return droppedRequest(owner, other);
+    return bodies.tellsExecutionsApart(owner) || haveOwnEffects(history, owner, other) ? "right" : "unjudged";
   }
   if (contract.mismatch === "undocumented") {
     if (!isHarmless(history, owner, other)) return "unjudged";
@@ -174,6 +177,20 @@ function wrongResponse(owner: RecordedResponse, other: RecordedResponse): Proof 
       "and got the response of that request",
     expected: "its own response, or a refusal",
     actual: `${other.outcome.status} ${excerpt(other.outcome.body.text)}`,
+  };
+}
+
+function haveOwnEffects(history: History, owner: Recorded, other: Recorded): boolean {
+  const haveTwoMarkers = owner.attempt.reference !== other.attempt.reference;
+  return haveTwoMarkers && hasOwnEffect(history, owner) && hasOwnEffect(history, other);
+}
+
+function droppedRequest(owner: RecordedResponse, other: RecordedResponse): Proof {
+  return {
+    ...wrongResponse(owner, other),
+    message:
+      `${name(other)} reused the key of ${name(owner)} with a different payload and got a success, but had no effect. ` +
+      "With a new key, that payload has one",
   };
 }
 

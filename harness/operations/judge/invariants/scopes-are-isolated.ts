@@ -33,6 +33,7 @@ import { ID_IN_RESPONSE } from "../../../model/text/ids.ts";
 import { effectCounter } from "../evidence/effects/effect-counts.ts";
 import { promisesEffect } from "../evidence/effects/jobs.ts";
 import { hasOwnEffect, showsResponseOf } from "../evidence/effects/own-effect.ts";
+import { alwaysFails, isSwallowed } from "../evidence/keys/key-controls.ts";
 import { groupsByKey, hasOrdinaryKey, isAfter, loneFirst, ownerOf } from "../evidence/keys/key-group.ts";
 import { DistinguishableBodies } from "../evidence/responses/distinguishable-bodies.ts";
 import { idsIn } from "../evidence/responses/result-ids.ts";
@@ -185,6 +186,9 @@ function judged(
   const { first, other, owner } = pair;
   // Measures the retention from the first group's first attempt, which created the key's record.
   const attempts = withinRetention(history.contract, { attempts: [...first.attempts.slice(0, 1), ...other.attempts] });
+  const error = other.attempts.find(isServerError);
+  if (pair.isSilent && error && alwaysFails(history, other, owner, error))
+    return { checked: 1, violation: violation([owner, error], endlessError(history.contract, pair, error)) };
   let checked = 0;
   for (const recorded of attempts) {
     if (!hasResponse(recorded) || saysNothing(recorded)) continue;
@@ -203,6 +207,15 @@ function judged(
     return { checked, violation: violation([owner, recorded], proof) };
   }
   return { checked, violation: null };
+}
+
+function endlessError(contract: Contract, pair: Pair, error: RecordedResponse): Proof {
+  return {
+    ...weighed("new-key-refused", { retriesFail: true }),
+    message: `${sentenceOf(pair, error)} and got a server error at each try, although it succeeds with a new key`,
+    expected: expectation(contract, pair),
+    actual: `${error.outcome.status} ${excerpt(error.outcome.body.text)}`,
+  };
 }
 
 /**
@@ -263,6 +276,7 @@ function signOfReplay(
   if (isOnTwoResources(groups) && wouldShowEffect(history, owner) && promisesEffect(history, responded)) {
     return "it had no effect on its own resource";
   }
+  if (isSwallowed(history, owner, responded)) return "it had no effect, although it has one with a new key";
   // Equal error bodies prove no leak, because some APIs respond to every retry with the same error, such as 409.
   const isResult = learnedStatus(owner.outcome) < 400;
   if (isResult && bodies.tellsExecutionsApart(owner) && saySame(owner.outcome.body, responded.outcome.body)) {

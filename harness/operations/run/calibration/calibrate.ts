@@ -25,6 +25,7 @@ import type { Target } from "../../../model/target/target.ts";
 import type { Backends } from "../../../service/backend.ts";
 import { greet } from "../greet.ts";
 import type { RunSize } from "../plan-context.ts";
+import { FailingKey } from "../remote/keyless-check.ts";
 import { learnRequest } from "../remote/learn-request.ts";
 import { openList } from "../remote/open-list.ts";
 import { sizeWithin } from "../remote/within-cap.ts";
@@ -86,7 +87,11 @@ export interface Calibration extends Found, AsyncDisposable {
   readonly withoutWrites?: readonly string[];
   /** True if the service stores all its effects in Redis. */
   readonly isRedisDatabase?: boolean;
+  /** True if each request with a key gets a server error. Nothing else was learned then. */
+  readonly hasFailingKey?: true;
 }
+
+const NOTHING_FOUND: Found = { repeatsReference: true, notes: [], foreignColumns: {}, totals: {}, bestMs: {} };
 
 type Fitted = Pick<Calibration, "stages" | "fit" | "statements" | "withoutWrites" | "isRedisDatabase">;
 
@@ -110,7 +115,13 @@ export async function calibrate([given]: readonly [Stage], run?: PlannedRun | Pl
   await greet(given, performance.now());
   // Groups of related messages use only one environment.
   if (given.target.isRelated) return forGroups([given], run);
-  const { stage, notes: ofRequest } = await withLearnedRequest(given, run && "scenarios" in run);
+  const hasScenarios = run !== undefined && "scenarios" in run;
+  const request = await withLearnedRequest(given, hasScenarios).catch((error: unknown) => {
+    if (hasScenarios && error instanceof FailingKey) return error;
+    throw error;
+  });
+  if (request instanceof FailingKey) return withFailingKey(withTarget(given, request.target));
+  const { stage, notes: ofRequest } = request;
   const { first, rules, notes } = await withSetups(stage);
   const plain = await checkPlainRequests(first);
   const found = { ...plain, notes: [...ofRequest, ...notes, ...plain.notes, ...webhookNotes(first)] };
@@ -226,9 +237,12 @@ async function forGroups(stages: Stages, run: PlannedRun | PlannedLoad | undefin
   const { name } = stages[0].target.file;
   if (run === undefined || "isShared" in run)
     throw new Failure("usage", `${name}: found only groups of related messages, which only \`idemproof run\` tests`);
-  const found = { repeatsReference: true, notes: [], foreignColumns: {}, totals: {}, bestMs: {} };
   const tables = await watchTables(stages[0], run.backends);
-  return { ...found, stages, [Symbol.asyncDispose]: async () => tables[Symbol.asyncDispose]() };
+  return { ...NOTHING_FOUND, stages, [Symbol.asyncDispose]: async () => tables[Symbol.asyncDispose]() };
+}
+
+function withFailingKey(stage: Stage): Calibration {
+  return { ...NOTHING_FOUND, stages: [stage], hasFailingKey: true, [Symbol.asyncDispose]: async () => undefined };
 }
 
 /** Measures the speed and then learns the statements, because the timeout decides how long a request can be held. */

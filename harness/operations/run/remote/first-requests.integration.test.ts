@@ -32,7 +32,7 @@ async function runAt(
     await rm(directory, { recursive: true });
   });
   const curl = `curl -L --retry 3 127.0.0.1:${(server.address() as AddressInfo).port}/a --json '${JSON.stringify(BODY)}'`;
-  const { stderr } = await idemproof([
+  const { stderr, stdout } = await idemproof([
     "run",
     "--curl",
     curl,
@@ -42,7 +42,7 @@ async function runAt(
     directory,
     ...flags,
   ]);
-  return { stderr, count };
+  return { stderr, stdout, count };
 }
 
 test("a key in an unknown field stops the run with its place, also behind a redirect", async () => {
@@ -72,6 +72,14 @@ test("a body that works only once stops the run with the ways to vary it", async
   const { stderr, count } = await runAt((_, __, count) => ({ status: count === 1 ? 201 : 409, body: {} }));
   expect(stderr).toMatch(/only once.*\$\{operation\}.*`setup`/);
   expect(count).toBeLessThan(10);
+});
+
+test("a service that fails on each key, and works without one, fails the run", async () => {
+  const { stdout } = await runAt((_, __, ___, headers) => ({
+    status: headers["idempotency-key"] ? 500 : 201,
+    body: {},
+  }));
+  expect(stdout).toMatch(/^FAIL /m);
 });
 
 test("a redirect to another origin is named, and gets no request", async () => {

@@ -4,8 +4,8 @@ import type { Target } from "../../../model/target/target.ts";
 import { parseTarget } from "../../../target-file/target-file.ts";
 import type { Sent } from "../calibration/plain-request.ts";
 import type { Stage } from "../stage.ts";
-import { withOtherQuery } from "./learn-outcome.ts";
-import { ENDPOINT, operationOf } from "./request-fields.ts";
+import { withMarkedOutcome, withOtherQuery } from "./learn-outcome.ts";
+import { ENDPOINT, MARKER, operationOf, withField, withOperation } from "./request-fields.ts";
 
 /** The service accepts everything, and its response shows only the parameter `channel`, inside a sentence. */
 async function learn(query: string, remote: NonNullable<Target["remote"]> = { findsOutcome: true }) {
@@ -38,4 +38,17 @@ test("a parameter counts only if it matters to the service", async () => {
 test("ids, recipients, secrets, and switches stay, and so does everything with --outcome none", async () => {
   expect((await learn("order_id=1&account=2&api_key=3&dry_run=true")).tried).toEqual([]);
   expect((await learn("amount=500", {})).tried).toEqual([]);
+});
+
+test("the field of the marker becomes the outcome only if the user sends it, and no other field matters", () => {
+  const operations = {
+    [ENDPOINT]: { request: { method: "POST", path: "/agents", body: { name: "editor", size: 1 } } },
+  };
+  const file = { name: "agents", urls: ["http://127.0.0.1:1"], operations };
+  const given = parseTarget(file, ".", (mistakes) => expect.fail(JSON.stringify(mistakes)));
+  const outcomeOf = (target: Target, pointer: string) =>
+    operationOf(withMarkedOutcome(target, withField(target, { pointer, value: MARKER }))).outcome;
+  expect(outcomeOf(given, "/name")).toEqual(["/name"]);
+  expect(outcomeOf(given, "/description")).toEqual([]);
+  expect(outcomeOf(withOperation(given, { outcome: { "/size": 2 } }), "/name")).toEqual({ "/size": 2 });
 });

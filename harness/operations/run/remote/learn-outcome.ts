@@ -3,7 +3,7 @@
  * fingerprint one that it ignores, so testing that would raise a false alarm.
  */
 
-import { parseJson } from "../../../core/json.ts";
+import { parseJson, valueAt } from "../../../core/json.ts";
 import { type Leaf, leavesOf } from "../../../core/leaves.ts";
 import { withQuery } from "../../../model/target/other-query.ts";
 import type { Target } from "../../../model/target/target.ts";
@@ -12,7 +12,15 @@ import { mayNameId } from "../../../model/text/ids.ts";
 import { isSuccess, type Sent } from "../calibration/plain-request.ts";
 import type { Stage } from "../stage.ts";
 import type { Lesson, Send } from "./experiment.ts";
-import { operationOf, outcomeCandidates, queryCandidates, withField, withOperation } from "./request-fields.ts";
+import {
+  bodyOf,
+  MARKER,
+  operationOf,
+  outcomeCandidates,
+  queryCandidates,
+  withField,
+  withOperation,
+} from "./request-fields.ts";
 
 type Scalar = string | number | boolean;
 
@@ -34,6 +42,17 @@ export async function withOutcome(stage: Stage, send: Send, plain: Sent): Promis
     before = after;
   }
   return withOperation(stage.target, { outcome });
+}
+
+/**
+ * If no response has shown a field to matter, takes the fields that hold the marker: the list has shown that each value
+ * makes its own object. A field that only this run adds does not count, because the user's clients do not send it.
+ */
+export function withMarkedOutcome(given: Target, listed: Target): Target {
+  if (Object.keys(operationOf(listed).outcome).length > 0) return listed;
+  const marked = leavesOf(bodyOf(listed)).filter(({ value }) => String(value).includes(MARKER));
+  const outcome = marked.map(({ pointer }) => pointer).filter((one) => valueAt(bodyOf(given), one) !== undefined);
+  return withOperation(listed, { outcome });
 }
 
 /** Takes only the first parameter that matters. If several changed, a service that compares one of them would pass. */

@@ -3,6 +3,7 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { Failure } from "../../../core/fail.ts";
 import type { Headers } from "../../../model/target/operation.ts";
+import { outcomePointers } from "../../../model/target/payload.ts";
 import { saysInProgress } from "../../../model/target/retry-signal.ts";
 import type { PagedList } from "../../probes/list/paged-list.ts";
 import { learnRefusals } from "../calibration/learn-refusals.ts";
@@ -16,9 +17,9 @@ import { checkKeyPlace } from "./key-place-check.ts";
 import { checkWithoutKey } from "./keyless-check.ts";
 import { withInvalid } from "./learn-invalid.ts";
 import { learnList } from "./learn-list.ts";
-import { withOtherQuery, withOutcome } from "./learn-outcome.ts";
+import { withMarkedOutcome, withOtherQuery, withOutcome } from "./learn-outcome.ts";
 import { redirectedTarget } from "./redirect.ts";
-import { ENDPOINT, emptied, outcomeCandidates, withField } from "./request-fields.ts";
+import { ENDPOINT, emptied, operationOf, outcomeCandidates, withField } from "./request-fields.ts";
 
 /** With the name by which it can be sent again. */
 type Named = Sent & { readonly name: string };
@@ -53,8 +54,9 @@ export async function learnRequest(given: Stage, list: PagedList | undefined, ha
         throw new Failure("not-ready", `${keyAdvice}. That may also explain this: ${cause.message}`, { cause });
       })
     : { target: found, notes: [] };
-  const fields = findsOutcome ? Object.keys(listed.target.file.operations[ENDPOINT]?.outcome ?? {}) : [];
-  const queried = hasScenarios ? await withOtherQuery(stage, listed.target, send, plain) : { ...listed, notes: [] };
+  const marked = list && remote.findsOutcome && hasScenarios ? withMarkedOutcome(found, listed.target) : listed.target;
+  const fields = remote.findsOutcome ? outcomePointers(operationOf(marked)) : [];
+  const queried = hasScenarios ? await withOtherQuery(stage, marked, send, plain) : { target: marked, notes: [] };
   const ofFields = fields.length > 0 ? [`found --outcome ${fields.join(",")} by experiment`] : [];
   const notes = [...listed.notes, ...ofFields, ...queried.notes];
   const requestMs = Math.ceil(Math.min(plain.tookMs, other.tookMs));

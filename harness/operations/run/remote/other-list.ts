@@ -6,6 +6,7 @@ import { describe } from "../../../model/target/operation.ts";
 import type { Target } from "../../../model/target/target.ts";
 import type { Reading } from "../../../service/stores/reading.ts";
 import { type Extent, readList } from "../../probes/http.ts";
+import type { ListEnd } from "../../probes/list/list-end.ts";
 import type { PagedList } from "../../probes/list/paged-list.ts";
 import { isSuccess, type Sent } from "../calibration/plain-request.ts";
 import type { Setting } from "./experiment.ts";
@@ -13,6 +14,11 @@ import { listHeaders, pagedList } from "./open-list.ts";
 
 /** `caller` is set if the rows are those of one user. */
 export type ReadRows = (rows: readonly unknown[], caller?: string) => Reading;
+
+interface WholeList {
+  readonly end: ListEnd;
+  readonly length: number;
+}
 
 interface Rows {
   readonly read: ReadRows;
@@ -37,11 +43,18 @@ export async function readerOfUsers(
     const known = new Set(rows.map((row) => JSON.stringify(row)));
     const own = listed.rows.filter((row) => !known.has(JSON.stringify(row)) || isNamedTo(row, second));
     const [ofFirst, ofSecond] = [read(rows, first), read(own, second)];
-    const isCut = extent === "whole" && other.end === "open";
+    const isCut =
+      extent === "whole" &&
+      mayBeCut({ end: other.end, length: listed.rows.length }, { end: setting.list.end, length: rows.length });
     const cut = isCut ? "the list of --other-user does not show where it ends: ask for a larger page" : undefined;
     const partial = ofFirst.partial ?? ofSecond.partial ?? listed.partial ?? cut;
     return { columns: ofFirst.columns, rows: [...ofFirst.rows, ...ofSecond.rows], ...(partial && { partial }) };
   };
+}
+
+/** A list of 10 rows looks like a full page, unless one page of the first user's list is longer. */
+export function mayBeCut(other: WholeList, first: WholeList): boolean {
+  return other.end === "open" && !(first.end === "silent" && first.length > other.length);
 }
 
 /** Creates one object as `caller`, and looks for it. Resolves to undefined if the first user's list shows it. */

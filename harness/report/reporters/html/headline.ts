@@ -151,6 +151,7 @@ function ofProvider(_: ReportedViolation, { thing, charges, calls, route }: Exce
 
 function otherScope({ harm }: ReportedViolation, { requests }: Excerpt): string {
   const scope = new Set(requests.map(({ caller }) => caller)).size > 1 ? "user" : "URL";
+  if (harm === "fails-for-good") return `Each request fails with a key that another ${scope} had used`;
   return harm === undefined
     ? `A key that another ${scope} had used was not treated as promised`
     : `A request got the response for another ${scope}`;

@@ -40,6 +40,20 @@ test.each([
   expect(resultOf([json(201, ORDER), replay])).toBe("pass");
 });
 
+const LOCATION = { location: "/orders/ord_12345678" };
+const bytes = (count: number): Outcome => ({ ...answer(201), body: { text: "%PDF\ufffd", bytes: count } }) as Outcome;
+
+test.each([
+  ["loses a Location that alone names the object", answer(201, {}, LOCATION), answer(201, {}), "fail"],
+  ["loses a Location, but has the id", answer(201, ORDER, LOCATION), answer(201, ORDER), "pass"],
+  ["loses a text with a number", text(201, "<order>17</order>"), text(201, ""), "fail"],
+  ["loses only the word OK", text(201, "OK"), text(201, ""), "pass"],
+  ["has bytes that were stored as text", bytes(5), bytes(7), "fail"],
+  ["has the same bytes", bytes(5), bytes(5), "pass"],
+])("a replay is judged without a contract if it %s", (_, first, replay, result) => {
+  expect(resultOf([first, replay])).toBe(result);
+});
+
 test("an empty 200 is no signal if other replays have the result", () => {
   expect(resultOf([json(201, ORDER), text(200, ""), json(201, ORDER)])).toBe("fail");
 });

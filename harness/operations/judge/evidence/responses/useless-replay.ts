@@ -21,7 +21,40 @@ export interface UselessReplay extends Difference {
 const JSON_TYPE = /json/i;
 
 export function uselessReplay(history: History, group: KeyGroup): UselessReplay | null {
-  return spoiledResult(history, group) ?? refusalAsSuccess(history, group);
+  return spoiledResult(history, group) ?? lostResult(history, group) ?? refusalAsSuccess(history, group);
+}
+
+/** Finds a replay with the first status that has lost a result outside JSON: a `Location`, a text, or bytes. */
+function lostResult(history: History, group: KeyGroup): UselessReplay | null {
+  const [first, ...later] = comparableSuccesses(history, group);
+  if (first === undefined) return null;
+  for (const replay of later.filter(({ outcome }) => outcome.status === first.outcome.status)) {
+    const found =
+      lostLocation(history, first, replay) ??
+      (hasLostBody(first, replay) ? bodyDifference(first.outcome.body, replay.outcome.body) : null);
+    if (found) return { ...found, first, replay };
+  }
+  return null;
+}
+
+/** A client can do without the header if the body names the object. */
+function lostLocation(history: History, first: RecordedResponse, replay: RecordedResponse): Difference | null {
+  const header = "location";
+  const expected = first.outcome.headers[header];
+  if (expected === undefined || header in replay.outcome.headers) return null;
+  const id = expected.split("/").findLast(Boolean) ?? "";
+  const namesObject = (one: RecordedResponse): boolean =>
+    one.outcome.body.text.includes(id) || idsIn(one, history.contract).size > 0;
+  if (namesObject(first) || namesObject(replay)) return null;
+  return { kind: "missing-header", header, what: `header ${header}`, expected, actual: "no such header" };
+}
+
+/** A text without a digit, such as `OK`, is no result. Bytes that were stored as UTF-8 read the same, but have grown. */
+function hasLostBody(first: RecordedResponse, replay: RecordedResponse): boolean {
+  const [one, other] = [first.outcome.body, replay.outcome.body];
+  const isBinary = one.text.includes("\ufffd");
+  if (isEmpty(replay)) return isBinary || /\d/.test(one.text);
+  return isBinary && one.text === other.text && one.bytes !== other.bytes;
 }
 
 function spoiledResult(history: History, group: KeyGroup): UselessReplay | null {

@@ -117,7 +117,9 @@ function sharedScope(incident: Incident, scopeOf: (one: Recorded) => string): Ev
     ? "is confirmed, but has no effect of its own"
     : isRefused
       ? "was refused as a mismatch"
-      : "got the response to the other";
+      : violation.harm === "fails-for-good"
+        ? "got a server error at each try"
+        : "got the response to the other";
   return {
     facts: [
       `${name(owner)} ${scopeOf(owner)} and ${name(victim)} ${scopeOf(victim)} had the same key.`,
