@@ -10,6 +10,7 @@ import { differencesBetween } from "../../model/run/state-changes.ts";
 import type { Anomaly } from "./anomaly.ts";
 import { mayRefuseInside } from "./client/reused-key.ts";
 import { varyingIn } from "./differences.ts";
+import { errorForUsedKey } from "./key-errors.ts";
 import { mistakenKeyIn } from "./mistaken-key.ts";
 import { cleanOf, isOfEachTry, playsFor, writesOfRequest } from "./right-ends.ts";
 import { mayBePayment, moneyIn } from "./roles/calls.ts";
@@ -24,7 +25,7 @@ export function mixedOperationsIn(comparison: Comparison): Anomaly | null {
     mismatchedCall(comparison) ??
     (mayRefuseInside(comparison.group, comparison.trial) ? null : replayOfOtherRequest(comparison)) ??
     refusedNewKey(comparison) ??
-    errorForOtherPayload(comparison) ??
+    errorForUsedKey(comparison) ??
     sharedProviderKey(comparison) ??
     bookedWithoutCall(comparison) ??
     resultOfOtherOperation(comparison)
@@ -93,25 +94,6 @@ function refusedNewKey({ trial }: Comparison): Anomaly | null {
     work: "lacking",
     actual: `a second request with a new key gets ${second.status}, as if that key were used`,
     expected: "a second execution",
-  };
-}
-
-/**
- * Detects a server error in place of the refusal of another payload, which makes its client retry for ever. Only a key
- * in a header promises a refusal. If a plain repeat gets an error too, its own trial reports that.
- */
-function errorForOtherPayload({ group, trial }: Comparison): Anomaly | null {
-  const [{ name, facts }, last] = [group, trial.end.responses.at(-1)];
-  const isPromised = facts.onceBy[name] === "header" && !facts.evidence.isKeyOnlyMeasured;
-  const takesRepeats = facts.repeat !== undefined && facts.repeat.status < 500;
-  if (!last?.isPlainError || !isPromised || !takesRepeats || keyUseIn(group, trial)?.by !== "payload") return null;
-  return {
-    kind: "endless-errors",
-    told: "refusal-after-failure",
-    work: "lacking",
-    actual: `the client gets ${last.status}, which tells it to retry for ever`,
-    expected: "a refusal, such as 422",
-    isHeadline: true,
   };
 }
 

@@ -3,10 +3,12 @@
 import { batchOf } from "../../model/run/batch.ts";
 import { ORDINALS } from "../../model/run/handler-words.ts";
 import { crossedIn } from "../../model/run/key-use.ts";
+import { formIn } from "../../model/run/route-identity.ts";
 import { RETRY_AT_LIMIT } from "../../model/run/trial-identity.ts";
 import type { Anomaly } from "./anomaly.ts";
 import { misledClientIn } from "./client/views.ts";
 import { foreignResponseIn, mayBothRun } from "./crossed-requests.ts";
+import { errorForAddedKey } from "./key-errors.ts";
 import { mixedOperationsIn } from "./mixed-operations.ts";
 import { decided, type Weight } from "./policy.ts";
 import { RESPONSE_POLICY } from "./response-policy.ts";
@@ -39,6 +41,7 @@ export function rated(finding: Anomaly | null, comparison: Comparison, isRight: 
 function findingIn(comparison: Comparison, isRight: boolean): Anomaly | null {
   const { group, trial, explainsResponses } = comparison;
   if (batchOf(trial)) return isRight ? null : wrongItemIn(comparison);
+  if (formIn(trial) === "addedKey") return errorForAddedKey(comparison);
   if (crossedIn(trial.kind, trial.end))
     return foreignResponseIn(comparison) ?? (isRight && !mayBothRun(group, trial) ? misledClientIn(comparison) : null);
   if (trial.kind === "variation") return mixedOperationsIn(comparison) ?? (isRight ? misledClientIn(comparison) : null);

@@ -71,6 +71,11 @@ test("a repeat that fails only on a second replica keeps later trials on one, an
   expect(afterFailures("repeat", wrong).fitted(named("fault").plan).staysOnReplica).toBeUndefined();
 });
 
+test("a repeat that doubles only its mail has not failed at its order", () => {
+  const findings = afterFailures("repeat", reviewOf("mails: extra"));
+  expect([["mails"], ["mails", "orders"]].map((places) => findings.hasRepeatFailedAt(places))).toEqual([true, false]);
+});
+
 const doubledIn = (circumstance: string) => reviewOf("orders: extra", { circumstance });
 
 test("the same harm is new in another circumstance", () => {

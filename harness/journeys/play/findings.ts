@@ -8,6 +8,7 @@ import { isSameTrial, trialIdOf } from "../../model/run/trial-id.ts";
 import { AFTER_ALL_WORK, type TrialFamily, type TrialIdentity } from "../../model/run/trial-identity.ts";
 import type { TrialPlan } from "../../model/run/trial-plan.ts";
 import { membersIn } from "../../model/run/trial-steps.ts";
+import { placeOfWrong } from "../../model/run/wrong-place.ts";
 
 /** The most failures to confirm per family of trials. One bug can produce many different wrong states. */
 const FAILURES_MAX = 3;
@@ -116,6 +117,12 @@ export class Findings {
 
   hasFailed(family: TrialFamily): boolean {
     return this.#failures.some(({ identity }) => identity.family === family);
+  }
+
+  /** Whether a plain repeat has failed, and has left each of these places wrong. */
+  hasRepeatFailedAt(places: readonly string[]): boolean {
+    const repeats = this.#failures.filter(({ identity }) => identity.family === "repeat");
+    return repeats.some(({ wrong }) => places.every((place) => wrong.map(placeOfWrong).includes(place)));
   }
 
   /**

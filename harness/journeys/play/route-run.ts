@@ -142,6 +142,20 @@ export class RouteRun {
     return this.findings.hasFailed(family);
   }
 
+  /**
+   * Whether a plain repeat has failed because it does all of the work again, even on the same replica. Any other form
+   * of repeat then needs the same repair. After a lesser failure, it may show a defect of its own.
+   */
+  get ignoresRepeats(): boolean {
+    if (!this.hasFailed("repeat") || this.facts.repeat?.effect !== "runs-again") return false;
+    const [{ records }, changes] = [this, this.setting.baselines.trials[0]?.end.changes ?? []];
+    // A second execution may set a column to the same value, so only new rows and calls tell.
+    const added = changes.filter(
+      ({ kind, place }) => (kind === "insert" || kind === "call") && !records.includes(place),
+    );
+    return this.findings.hasRepeatFailedAt(added.map(({ place }) => place));
+  }
+
   /** Whether the latest play has shown that the recorded request still works. */
   get hasJustWorked(): boolean {
     const { plays, target, service } = this.setting;

@@ -37,6 +37,7 @@ export interface QuestionGap extends CellGap {
 /** The suffixes for the names of copied requests. Files of known failures store them, so the wording must never change. */
 export const FORMS = {
   withoutKey: "without a key",
+  addedKey: "with an added key",
   otherOperation: "as a different operation",
   headerTwice: "with its key's header twice",
   redelivery: "as a new delivery",

@@ -169,6 +169,7 @@ export function standInRoute(sketch: Sketch, situation = "") {
       review: () => ({ level: "failure", places: ["orders"], hasSurplus: true, ...sketch.review }),
     },
     hasFailed: (family: string) => family === sketch.failed,
+    ignoresRepeats: sketch.failed === "repeat",
     noteMissed: (plan: PlannedTrial) => candidates.leaveOpen(candidateOf(plan), "not reached"),
     try: async (plan: PlannedTrial, { isGuess = false } = {}) => {
       if (plan.settledBy) return candidates.settle(candidateOf(plan), plan.settledBy) ?? null;

@@ -108,6 +108,11 @@ test.for<Case>([
   ],
   ["a replica that refuses the first request is settled", { ...LEFT_OUT, pay: () => 401 }, ["retry bound-to-replica"]],
   ["a failed repeat is not sent to another replica", { ...LEFT_OUT, hasFailedRepeat: true }, []],
+  [
+    "a repeat that has failed only in part is sent to another replica",
+    { ...LEFT_OUT, hasFailedRepeat: true, isRepeatPartlyRight: true },
+    [TWICE],
+  ],
 ])("%s", async ([, setting, lines]) => expect(await candidatesOf(tryOtherReplica, setting)).toEqual(lines));
 
 test("the retry for a replica that is left out crosses the replicas", async () => {

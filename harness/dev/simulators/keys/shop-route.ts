@@ -33,6 +33,8 @@ export interface Setting extends Shop {
   readonly journey?: object;
   readonly review?: object;
   readonly hasFailedRepeat?: boolean;
+  /** The failed repeat has skipped a part of the work, or has failed only on another replica. */
+  readonly isRepeatPartlyRight?: boolean;
   readonly isQuick?: boolean;
 }
 
@@ -148,6 +150,7 @@ export function shopRoute(setting: Setting) {
     judge: { hasOtherEffect: differs, runsAgain: differs, sideTablesOf: () => [] },
     player: { play, reviewInFull: () => review },
     hasFailed: (family: string) => family === "repeat" && setting.hasFailedRepeat,
+    ignoresRepeats: setting.hasFailedRepeat && !setting.isRepeatPartlyRight,
     try: async (plan: PlannedTrial) => {
       if (plan.settledBy) return candidates.settle(candidateOf(plan), plan.settledBy);
       tried.push(plan);

@@ -51,6 +51,11 @@ test.for<[string, Case, string[]]>([
   ["an event gets no retry at the limit", { call: { recorded: { onceBy: "event" } } }, [BEYOND, ...RACES]],
   ["a failed limit needs no duplicates", { failedFamily: "limit" }, [BEYOND, RETRY, ...RACES]],
   [
+    "duplicates stay open if even a plain repeat runs again",
+    { failedFamily: "repeat" },
+    [BEYOND, RETRY, ...RACES, "open: a duplicate at the limit"],
+  ],
+  [
     "a limit that is gone after a restore stays open",
     { balance: 10 },
     ["open: a race when 1 such request had left room for one more"],

@@ -136,6 +136,7 @@ export function routeIn(world: World) {
     },
     tryBaselineBreaches: () => breaches.push(lastStory),
     hasFailed: (family: string) => family === world.failedFamily,
+    ignoresRepeats: world.failedFamily === "repeat",
     findings: { hasFailedWith: () => false },
   };
   /** Lists the trials that did not run, each with its reason: it was left untested (`open`), or it is impossible. */

@@ -16,6 +16,12 @@ const REPAIRS = {
     text: "Do not look up or store a missing key. Run such a request each time, or refuse it with 400.",
     fact: "With two keys, both requests run. Without keys, only the first one does.",
   },
+  addedKey: {
+    id: "accept-key-on-each-route",
+    title: "let a request with a key succeed on this route too",
+    text: "A client may send its key to each route. If the key layer cannot serve this one, such as for lack of a user, exclude the route.",
+    fact: "Without a key, the request succeeds. With a new key, it gets a server error.",
+  },
   otherOperation: {
     id: "let-clients-name-operations",
     title: "let the client say which requests are the same",

@@ -48,7 +48,9 @@ export function partialKey({ violation: { kind }, trial, last }: Seen): Repair |
 
 export function usedKey({ keyUse, violation, last }: Seen): Repair | undefined {
   const lookups = last.filter(({ step }) => step.hasKey);
-  if (violation.kind === "endless-errors")
+  if (keyUse === undefined) return undefined;
+  const isError = violation.kind === "endless-errors";
+  if (isError && keyUse.by === "payload")
     return {
       id: "compare-payloads",
       about: lookups.at(-1)?.step,
@@ -56,7 +58,7 @@ export function usedKey({ keyUse, violation, last }: Seen): Repair | undefined {
       text: "Catch the error of the comparison, or of the unique index. A client retries a 5xx, and this one never ends.",
       facts: ["With a new key, that payload succeeds. With a used key, it gets a server error."],
     };
-  if (keyUse === undefined || violation.kind !== "not-refused") return undefined;
+  if (!isError && violation.kind !== "not-refused") return undefined;
   if (keyUse.by === "payload")
     return {
       id: "compare-payloads",
@@ -70,11 +72,12 @@ export function usedKey({ keyUse, violation, last }: Seen): Repair | undefined {
   const lookup = lookups.at(-1) ?? last.findLast((one) => tablesOf(one).length > 0);
   if (lookup === undefined) return undefined;
   const [id, title, scope] = SCOPES[keyUse.by];
+  const text = `Store and look up each key together with ${scope}. In SQL, put that into the unique index too.`;
+  const repair = { id, about: lookup.step, title, text };
+  if (isError)
+    return { ...repair, facts: ["With a new key, the request succeeds. With a used key, it gets a server error."] };
   return {
-    id,
-    about: lookup.step,
-    title,
-    text: `Store and look up each key together with ${scope}. In SQL, put that into the unique index too.`,
+    ...repair,
     facts: [`After ${quoted(lookup)}, the request gets a success and has no effect.`],
     notes: [note(lookup.step, () => "this finds the key of the other request")],
   };

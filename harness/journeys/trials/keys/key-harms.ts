@@ -8,7 +8,7 @@ import { screenFraction, screenLongResponse } from "./odd-payloads.ts";
 import { screenRefusal } from "./refused-request.ts";
 
 export const tryKeyHarms: Phase = async (route) => {
-  if (route.run.hasFailed("repeat")) return;
+  if (route.run.ignoresRepeats) return;
   const suspects = (await screenAll(route)).filter(({ isSuspect }) => isSuspect);
   await tryAll(
     route.run,

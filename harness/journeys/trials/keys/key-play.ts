@@ -88,10 +88,9 @@ export function unjudged(route: KeyedRoute): KeyedRoute {
 export async function playWithKey<Value>(route: KeyedRoute, work: (play: KeyPlay) => Promise<Value>): Promise<Value> {
   const known = new Set(route.requests.keys());
   const results: Value[] = [];
+  const plan = route.run.findings.fitted(sequenceTrial("clean", [route.name]));
   try {
-    await route.plays.send(sequenceTrial("clean", [route.name]), async (play) =>
-      results.unshift(await work(new KeyPlay(route, play))),
-    );
+    await route.plays.send(plan, async (play) => results.unshift(await work(new KeyPlay(route, play))));
     return results[0] as Value;
   } finally {
     // Unregister the temporary requests of this run, because no trial refers to them.

@@ -25,6 +25,7 @@ import { asOtherUsers } from "../experiments/requests/variants.ts";
 import { prepareRival } from "../experiments/rivals/join-rival.ts";
 import { prepareWalk } from "../experiments/states/join-walk.ts";
 import { type JourneyRoute, join } from "../journey-route.ts";
+import { withErrorControls } from "../keys/error-controls.ts";
 import { prepareKeyHarms } from "../keys/key-harms.ts";
 import type { JourneyRun } from "../schedule/journey-run.ts";
 import { keepsSessions, recoverByRestarts } from "../schedule/restart-recovery.ts";
@@ -84,6 +85,7 @@ export async function prepare(route: JourneyRoute, plans: readonly TrialPlan[]):
     if (expects.length > 0 && story !== undefined && !checkpoints.has(story))
       throw new Failure("usage", `the journey no longer reaches the state ${story}: run all of it again`);
     for (const sequence of expects) await baselines.of(sequence, plan);
+    await withErrorControls(route, [plan]);
     if (isInJob(plan) && steps[0]?.do === "overtake" && new Set(steps[0].members).size === 2)
       await playBeforeJob(route, steps[0].members, plan);
   }

@@ -50,5 +50,4 @@ harmless:
 unrelated:
   check-41ee: A single payment may exceed the balance.
 missed:
-  key-69ea: A valid request keeps getting 500 if another user or route has its key. A run takes a 5xx there for an unknown result.
   transaction-1b5e: It needs a second connection, so enough requests at once deadlock the pool. A journey sends at most three.

@@ -14,7 +14,7 @@ import { errorTrials } from "./candidates.ts";
 
 export const tryRetryErrors: Phase = async ({ request, run, name, baselines, plays, target, learnt }) => {
   if (request.onceBy === undefined) return;
-  if (run.hasFailed("repeat"))
+  if (run.ignoresRepeats)
     return run.candidates.leaveOpen({ situation: "errors", id: "an error in a retry" }, AFTER_FAILURE);
   const { points } = await baselines.of([name]);
   await plays.send(sequenceTrial("clean", [name, name]), async (play) => {

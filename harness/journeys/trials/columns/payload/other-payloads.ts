@@ -6,6 +6,7 @@ import type { HttpRequest } from "../../../../model/target/operation.ts";
 import { payloadFieldsOf, SAME_EFFECT } from "../../experiments/requests/field-list.ts";
 import { otherFieldsOf } from "../../experiments/requests/other-fields.ts";
 import { hasOwnKey, isShared, type Phase } from "../../journey-route.ts";
+import { withErrorControls } from "../../keys/error-controls.ts";
 import { noteUnplayed } from "../../keys/unplayed.ts";
 import { tryOtherRequests } from "./measured-payloads.ts";
 import { objectPlans } from "./object-plans.ts";
@@ -27,8 +28,8 @@ export const tryOtherPayloads: Phase = async (route) => {
 
 export const tryUsedKeys: Phase = async (route) => {
   if (!hasOwnKey(route) || isShared(route, "endpoint")) return;
-  await tryOtherRequests(route, usedKeyPlans(route));
-  await tryOtherRequests(route, await objectPlans(route));
+  await tryOtherRequests(route, await withErrorControls(route, usedKeyPlans(route)));
+  await tryOtherRequests(route, await withErrorControls(route, await objectPlans(route)));
 };
 
 function hasUnreadBody(request: HttpRequest): boolean {

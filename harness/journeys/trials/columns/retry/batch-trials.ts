@@ -39,7 +39,7 @@ interface ListPlans {
 const searches = onceFor((_: RouteRun) => ({}) as { lists?: readonly ListPlans[] });
 
 export const tryBatches: Phase = async (route) => {
-  if (route.run.hasFailed("repeat")) return;
+  if (route.run.ignoresRepeats) return;
   for (const { work, plans } of await batchLists(route)) {
     route.learnt.itemWork = work;
     await tryAll(route.run, plans);

@@ -33,7 +33,7 @@ export const tryOtherForms: Phase = async (route) => {
 export async function otherFormPlans(route: JourneyRoute): Promise<readonly TrialPlan[]> {
   const { onceBy, isSigned, request } = route.request;
   const isDelivered = onceBy === "event" || (onceBy && (isSigned || withRetryHeaders(request) !== request));
-  if (route.run.hasFailed("repeat")) return [];
+  if (route.run.ignoresRepeats) return [];
   return [
     ...(onceBy === "header" ? await headerTwicePlans(route) : []),
     ...(isDelivered || deliveryFieldsOf(route) ? await redeliveryPlans(route) : []),

@@ -14,7 +14,7 @@ const ONE_REPLICA = impossible("bound-to-replica", "the other replica refuses ev
  */
 export const tryOtherReplica: Phase = async ({ run, request, name, learnt, service, plays }) => {
   const isLeftOut = learnt.replicas < service.running.urls.length;
-  if (!isLeftOut || request.onceBy === undefined || run.hasFailed("repeat")) return;
+  if (!isLeftOut || request.onceBy === undefined || run.ignoresRepeats) return;
   const alone = await plays.send(sequenceTrial("clean", [name], { crossesReplicas: true }), (one) =>
     one.send([name], 1),
   );

@@ -48,7 +48,7 @@ async function newKeyPlans(route: JourneyRoute, once: Baseline): Promise<readonl
     ...(isMerged ? [planOf([name, second])] : []),
     ...(other ? await refusedPayloadPlans(route, other) : []),
     ...(other && isMerged ? await mismatchPlans(route, withNewKey({ ...request, ...other }, 1)) : []),
-    ...(run.hasFailed("repeat") || both.play.open.length > 0 ? [] : [retries]),
+    ...(run.ignoresRepeats || both.play.open.length > 0 ? [] : [retries]),
   ];
 }
 

@@ -15,7 +15,7 @@ import { sharesRow } from "../races/event-trials.ts";
 /** Retries a request after each other action on the same object. For example, it pays, cancels, and retries `pay`. */
 export const tryRetriesInStates: Phase = async (route, _, routes) => {
   const { request, run } = route;
-  if (request.onceBy === undefined || run.hasFailed("repeat")) return;
+  if (request.onceBy === undefined || run.ignoresRepeats) return;
   const tested = new Set(laterThan(route).flatMap((one) => (sharesRow(request, one) ? one.route : [])));
   const retries = (await explore(route, routes)).flatMap(({ explorer, own }) =>
     explorer.transitions.flatMap((last) => {

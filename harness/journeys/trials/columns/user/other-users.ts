@@ -1,6 +1,7 @@
 /** Trials in which another user sends an idempotency key that is already used. */
 
 import { hasOwnKey, isShared, type JourneyRoute } from "../../journey-route.ts";
+import { withErrorControls } from "../../keys/error-controls.ts";
 import { noteUnplayed } from "../../keys/unplayed.ts";
 import { whyNoKey } from "../payload/without-key.ts";
 import { tryAll } from "../try-plans.ts";
@@ -12,8 +13,8 @@ export async function tryOtherUsers(route: JourneyRoute): Promise<void> {
   if (!hasOwnKey(route)) return noteUnplayed(route, "user", id, whyNoKey(route));
   if (isShared(route, "caller")) noteUnplayed(route, "user", id, "the contract lets users share their keys");
   else {
-    await tryAll(route.run, await otherUserPlans(route));
+    await tryAll(route.run, await withErrorControls(route, await otherUserPlans(route)));
     await askAboutUserHeaders(route);
   }
-  if (!route.run.hasFailed("repeat")) await tryAll(route.run, await secondCredentialPlans(route));
+  if (!route.run.ignoresRepeats) await tryAll(route.run, await secondCredentialPlans(route));
 }

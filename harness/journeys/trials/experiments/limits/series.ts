@@ -7,6 +7,7 @@ import { endingWith } from "../../../../model/run/trial-steps.ts";
 import { until } from "../../../../service/until.ts";
 import { burstTrials, heldTrials, sequenceTrial, twoJobTrials } from "../../../plans/route-plans.ts";
 import type { Play } from "../../../play/play.ts";
+import { AFTER_FAILURE } from "../../columns/common-gaps.ts";
 import { handlerOf, tryHolds } from "../../columns/try-plans.ts";
 import type { Extent } from "../../journey-route.ts";
 import { hasOwnKey, type JourneyRoute, join } from "../../journey-route.ts";
@@ -91,12 +92,10 @@ export async function raceAfter(
     await tryHolds(run, some.map(fromStart), handler, extent);
   // Race the last allowed request with its duplicate. The duplicate may find no idempotency key yet, and then be
   // refused wrongly, because the original has used up the limit.
-  if (
-    hasOwnKey(route) &&
-    !limit.hasRoom &&
-    !(["limit", "duplicate-race", "repeat"] as const).some((family) => run.hasFailed(family))
-  )
-    await tryHolds(run, heldTrials(ours, ours, extent.isQuick).slice(1).map(fromStart), handler, extent);
+  if (!hasOwnKey(route) || limit.hasRoom || run.hasFailed("limit") || run.hasFailed("duplicate-race")) return;
+  if (run.ignoresRepeats)
+    run.candidates.leaveOpen({ situation: "races", id: "a duplicate at the limit" }, AFTER_FAILURE);
+  else await tryHolds(run, heldTrials(ours, ours, extent.isQuick).slice(1).map(fromStart), handler, extent);
 }
 
 /** Creates a checkpoint after `start.repeats` requests of the series, and returns the names of the next two requests. */
