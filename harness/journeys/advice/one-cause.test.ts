@@ -43,6 +43,17 @@ test("the failures of one middleware are one cause, whose repair names each tran
   expect(text).not.toContain("needs a unique index");
 });
 
+test("a repeat with a long key does not stand for a failed plain repeat", () => {
+  const repeatOf = (member: string, family: "repeat" | "late-repeat"): RouteSketch => ({
+    route: "POST /orders",
+    rows: 2,
+    trial: { kind: "repeat", sent: [member, member] },
+    end: { identity: { family, name: member }, expects: [["POST /orders #1"]] },
+  });
+  const long = repeatOf("POST /orders #1 with a long key", "late-repeat");
+  expect(causesOf(repeatOf("POST /orders #1", "repeat"), long)).toHaveLength(2);
+});
+
 test("a pause that ends with an error is no cause of its own, if that error alone does the same harm", () => {
   const paused: RouteSketch = { ...RACE, route: "POST /orders", end: { hasLateFault: true, hasExpired: true } };
   const failed: RouteSketch = { ...TWICE, route: "POST /orders" };

@@ -1,6 +1,7 @@
 /** Decides whether one change repairs two failed trials. */
 
 import { lineText, type Source } from "../../core/source-line.ts";
+import { formIn } from "../../model/run/route-identity.ts";
 import { differenceInWords } from "../../model/run/state-changes.ts";
 import { AFTER_ALL_WORK } from "../../model/run/trial-identity.ts";
 import { isRaceForLimit } from "../../model/run/trial-plan.ts";
@@ -76,6 +77,8 @@ export function haveOneCause(lead: Listed, other: Listed): boolean {
   if (lead.violation.rule || other.violation.rule) return breakOneRule(lead, other);
   // Two routes may share the statement that books, but each has its own guard.
   if (ours.name !== theirs.name && [lead, other].some(({ trial }) => trial.end.bound && trial.plan?.walk)) return false;
+  // A repair for an odd key or form leaves a failed plain repeat as it is.
+  if (formIn(lead.trial) && theirs.identity?.family === "repeat") return false;
   const [repair, otherRepair] = [lead.reported.advice, other.reported.advice];
   if (ours.name === theirs.name && lead.repair?.includes?.includes(otherRepair?.id ?? "")) return true;
   if (isInSameKeyLayer(lead, other)) return true;

@@ -39,5 +39,5 @@ function withAddedKey(route: JourneyRoute): FixedRequest | undefined {
   const { request: keyed, key } = withNewKey(donor, UNUSED_KEY);
   const header = headersOf(keyed).filter(([, value]) => value.replaceAll('"', "") === key);
   const headers = [...headersOf(request.request), ...header];
-  return copyOf(request, FORMS.addedKey, changed(request.request, { headers }));
+  return { ...copyOf(request, FORMS.addedKey, changed(request.request, { headers })), key };
 }
