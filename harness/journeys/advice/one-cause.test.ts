@@ -44,14 +44,14 @@ test("the failures of one middleware are one cause, whose repair names each tran
 });
 
 test("a repeat with a long key does not stand for a failed plain repeat", () => {
-  const repeatOf = (member: string, family: "repeat" | "late-repeat"): RouteSketch => ({
+  const repeatOf = (name: string, form: string, family: "repeat" | "late-repeat"): RouteSketch => ({
     route: "POST /orders",
     rows: 2,
-    trial: { kind: "repeat", sent: [member, member] },
-    end: { identity: { family, name: member }, expects: [["POST /orders #1"]] },
+    trial: { sent: [name + form, name + form] },
+    end: { identity: { family, name: `a repeat${form}` }, expects: [[name]] },
   });
-  const long = repeatOf("POST /orders #1 with a long key", "late-repeat");
-  expect(causesOf(repeatOf("POST /orders #1", "repeat"), long)).toHaveLength(2);
+  const plain = repeatOf("POST /orders #1", "", "repeat");
+  expect(causesOf(plain, repeatOf("POST /orders #2", " with a long key", "late-repeat"))).toHaveLength(2);
 });
 
 test("a pause that ends with an error is no cause of its own, if that error alone does the same harm", () => {

@@ -160,7 +160,7 @@ export function standInRoute(sketch: Sketch, situation = "") {
     omitted: new Set(),
     record: () => ({}),
     facts: { journey: "smoke", route: "A", ...sketch.facts },
-    findings: { stops: new Set(), wrongStops: new Set() },
+    findings: { stops: new Set(), wrongStops: new Set(), fitted: (plan: unknown) => plan },
     player: { play: resultOf, reviewInFull: () => review },
     judge: {
       bookingsIn: (_: unknown, all: unknown) => all,

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { tryAddedKey } from "../../../journeys/trials/keys/added-key.ts";
+import { tryOtherForms } from "../../../journeys/trials/columns/retry/other-forms.ts";
 import { type Case, candidatesOf } from "./shop-route.ts";
 
 const KEYLESS = { path: "/pay", body: { amount: 5 } };
@@ -16,4 +16,4 @@ test.for<Case>([
   ["a route may refuse that key", { test: MIXED, ...withKey(400) }, []],
   ["a test without keys adds none", { test: [KEYLESS], ...withKey(500) }, []],
   ["the sender of an event adds none", { test: MIXED, request: { onceBy: "event" }, ...withKey(500) }, []],
-])("%s", async ([, setting, lines]) => expect(await candidatesOf(tryAddedKey, setting)).toEqual(lines));
+])("%s", async ([, setting, lines]) => expect(await candidatesOf(tryOtherForms, setting)).toEqual(lines));

@@ -46,7 +46,7 @@ export function standIn(scripts: readonly Script[], at = 0): StandIn {
       setting: settingOf(service, request),
       facts: { mayRace: true, route: request.route, journey: "smoke" },
       record: () => ({ rules: { ignore: [] } }),
-      findings: { hasFailedWith: () => false, fitted: (plan: unknown) => plan },
+      findings: { hasFailedWith: () => false },
       judge: { runsAgain: () => false },
       player: { play: (plan: PlannedTrial) => run.try({ ...plan, words: `as a guess, ${plan.words}` }) },
       try: (plan: PlannedTrial): null => {

@@ -5,29 +5,25 @@
 
 import { changed, headersOf } from "../../../http/actions/request/exact-request.ts";
 import { FORMS } from "../../../model/run/route-identity.ts";
+import type { TrialPlan } from "../../../model/run/trial-plan.ts";
 import { sequenceTrial } from "../../plans/route-plans.ts";
 import type { FixedRequest } from "../../play/route-requests.ts";
 import type { JourneyRequest } from "../../record/journey-requests.ts";
-import { tryAll } from "../columns/try-plans.ts";
 import { playedAlone } from "../experiments/requests/lone-effect.ts";
 import { copyOf, UNUSED_KEY, withNewKey } from "../experiments/requests/variants.ts";
-import { type JourneyRoute, join, type Phase } from "../journey-route.ts";
+import { type JourneyRoute, join } from "../journey-route.ts";
 
-/** Only a server error costs a trial. */
-export const tryAddedKey: Phase = async (route) => {
+/** Only a server error costs a trial. The request is registered in any case, because a saved trial may send it. */
+export async function addedKeyPlans(route: JourneyRoute): Promise<readonly TrialPlan[]> {
   const copy = withAddedKey(route);
-  if (copy === undefined || ((await playedAlone(route, copy)).status ?? 0) < 500) return;
+  if (copy === undefined) return [];
   const member = join(route, copy);
-  await tryAll(route.run, [sequenceTrial("repeat", [member, member], { expects: [[member, member]] })]);
-};
-
-export function prepareAddedKey(route: JourneyRoute): void {
-  const copy = withAddedKey(route);
-  if (copy) join(route, copy);
+  const { status = 0 } = await playedAlone(route, copy);
+  return status < 500 ? [] : [sequenceTrial("repeat", [member, member], { expects: [[member, member]] })];
 }
 
 /** Returns a request of the test whose key could be added to this one. An event or a job has no such client. */
-export function keyDonorOf({ request, all }: JourneyRoute): JourneyRequest | undefined {
+function keyDonorOf({ request, all }: JourneyRoute): JourneyRequest | undefined {
   const isOfClient = (request.onceBy === undefined || request.onceBy === "field") && !request.isSigned && !request.job;
   if (!isOfClient || request.response.status >= 400) return undefined;
   return all.find(({ onceBy, measuredKey }) => onceBy === "header" && measuredKey === undefined);

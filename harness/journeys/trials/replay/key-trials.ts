@@ -11,7 +11,6 @@ import { payloadPlans, usedKeyPlans } from "../columns/payload/payload-plans.ts"
 import { otherFormPlans } from "../columns/retry/other-forms.ts";
 import { otherUserPlans, secondCredentialPlans } from "../columns/user/user-plans.ts";
 import { hasOwnKey, type JourneyRoute } from "../journey-route.ts";
-import { prepareAddedKey } from "../keys/added-key.ts";
 
 /**
  * Prepares the replay of a saved trial that reuses an idempotency key. The saved trial holds only the names of its
@@ -20,7 +19,6 @@ import { prepareAddedKey } from "../keys/added-key.ts";
  */
 export async function prepareKeyTrials(route: JourneyRoute, saved: TrialPlan): Promise<void> {
   const members = saved.steps.flatMap(membersIn);
-  if (formIn({ sent: members }) === "addedKey") return prepareAddedKey(route);
   if (formIn({ sent: members })) for (const plan of [otherFormPlans, differentOperationPlans]) await plan(route);
   const planners = crossedIn(saved.kind, saved)
     ? [crossingPayload, crossingRoute, payloadPlans]

@@ -1,6 +1,7 @@
 /**
  * Checks that a repeat takes effect only once even if it looks different: it has the idempotency key's header twice, or
  * it is a new delivery of an event, with a new time and signature, and with the sender's retry headers or flags.
+ * A request that the test sends without a key gets one.
  */
 
 import { setTimeout as sleep } from "node:timers/promises";
@@ -19,6 +20,7 @@ import { noteIdentity, probeFor } from "../../experiments/identity/route-identit
 import { noteRemark, settingsOf } from "../../experiments/life/key-life.ts";
 import { copyOf } from "../../experiments/requests/variants.ts";
 import { type JourneyRoute, join, type Phase } from "../../journey-route.ts";
+import { addedKeyPlans } from "../../keys/added-key.ts";
 import { noteUnplayed } from "../../keys/unplayed.ts";
 import { tryAll } from "../try-plans.ts";
 
@@ -37,6 +39,7 @@ export async function otherFormPlans(route: JourneyRoute): Promise<readonly Tria
   return [
     ...(onceBy === "header" ? await headerTwicePlans(route) : []),
     ...(isDelivered || deliveryFieldsOf(route) ? await redeliveryPlans(route) : []),
+    ...(await addedKeyPlans(route)),
   ];
 }
 

@@ -2,7 +2,6 @@
 
 import { stepsToSearch } from "../../experiments/states/explore.ts";
 import { hasSavedStates } from "../../experiments/states/open-states.ts";
-import { keyDonorOf, tryAddedKey } from "../../keys/added-key.ts";
 import { tryKeyHarms } from "../../keys/key-harms.ts";
 import type { CellList } from "../listed-phase.ts";
 import { ifKey, ifOnce, keyChecks, OF_STATES, RARE, rare, scaled } from "../phase-sizes.ts";
@@ -66,13 +65,6 @@ export const RETRY: CellList["phases"] = [
     size: ifKey(1),
     effort: 8,
     scenarios: ["malformed-keys", "look-alike-keys", "keys-with-suffixes", "long-answers", "validation-error"],
-  },
-  {
-    title: "a key that the test does not send",
-    play: tryAddedKey,
-    size: ({ route }) => (keyDonorOf(route) ? RARE : 0),
-    scenarios: ["missing-key"],
-    isBasic: true,
   },
   { title: "related operations in turn", play: tryBounds, size: rare, effort: 5, scenarios: ["same-fact"] },
   { title: "batches", play: tryBatches, size: rare, scenarios: ["equal-spellings"], isBasic: true },
