@@ -13,6 +13,7 @@ import { mixedOperationsIn } from "./mixed-operations.ts";
 import { decided, type Weight } from "./policy.ts";
 import { RESPONSE_POLICY } from "./response-policy.ts";
 import { cleanOf, countOf, hasSuccess } from "./right-ends.ts";
+import { storedThrottleIn } from "./stored-throttle.ts";
 import type { Comparison } from "./violation.ts";
 import { wrongItemIn } from "./wrong-items.ts";
 
@@ -55,6 +56,8 @@ function findingIn(comparison: Comparison, isRight: boolean): Anomaly | null {
   const broken = isRight && trial.end.isStrict && brokenPromise(comparison);
   if (broken) return broken;
   if (!explainsResponses) return TOO_MANY_SUCCESSES;
+  const throttled = storedThrottleIn(comparison);
+  if (throttled) return throttled;
   return isRight
     ? (refusedAtLimit(comparison) ?? misledClientIn(comparison) ?? otherAmount(comparison) ?? serverError(comparison))
     : null;

@@ -6,10 +6,13 @@
 import { Failure } from "../../../core/fail.ts";
 import type { RouteChoice } from "../../../model/run/route-choice.ts";
 import { formIn } from "../../../model/run/route-identity.ts";
+import { AFTER_RATE_LIMIT } from "../../../model/run/trial-identity.ts";
 import type { TrialPlan } from "../../../model/run/trial-plan.ts";
 import { membersIn } from "../../../model/run/trial-steps.ts";
 import { hasKill, isInJob } from "../../play/findings.ts";
 import { afterCrash } from "../columns/crash/database-crash.ts";
+import { afterEviction } from "../columns/crash/eviction.ts";
+import { CLIENTS, retryAfterRateLimit } from "../columns/errors/rate-limit.ts";
 import { agedAnew } from "../columns/expiry/aged-key.ts";
 import { cleanupPlans } from "../columns/expiry/cleanup-trials.ts";
 import { prepareFlows } from "../columns/races/flow-trials.ts";
@@ -65,6 +68,7 @@ export async function prepare(route: JourneyRoute, plans: readonly TrialPlan[]):
     const { start, story, steps, expects = [] } = plan;
     if (plan.setup) await prepareRival(route, plan.setup, story);
     if (plan.walk) await prepareWalk(route, story ?? "", plan.walk);
+    else if (story === AFTER_RATE_LIMIT) await retryAfterRateLimit(route, CLIENTS.whole);
     else if (plan.cleanup) await cleanupPlans(route);
     else if (plan.flow) await prepareFlows(route, plan.flow);
     else if (plan.batch) await prepareBatch(route, plan);
@@ -76,6 +80,7 @@ export async function prepare(route: JourneyRoute, plans: readonly TrialPlan[]):
     if (plan.kind === "variation" && steps.flatMap(membersIn).some((one) => !requests.has(one)))
       await secondOperationPlans(route);
     if (start && "hasCrashed" in start) checkpoints.set(story, await afterCrash(route));
+    else if (start && "hasEvicted" in start) checkpoints.set(story, await afterEviction(route));
     else if (start && "agedMs" in start) checkpoints.set(story, await agedAnew(route, start.agedMs));
     else if (start && "after" in start) checkpoints.set(story, named(all, start.after).after);
     else if (start && !checkpoints.has(story)) await prepareSeries(route, start);
