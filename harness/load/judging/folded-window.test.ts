@@ -100,7 +100,7 @@ describe("a folded window", () => {
     const here = verdict.violations.slice(0, 1);
     const all = combinedViolations([...here, ...here.map((one) => ({ ...one, operations: ["refund"] }))]);
     expect(all.flatMap(hitTexts)).toEqual([
-      expect.stringMatching(/^in [\w-]+ and refund, for example with the key [\da-f-]{36}$/),
+      expect.stringMatching(/^in the operations [\w-]+ and refund, for example with the key [\da-f-]{36}$/),
     ]);
   });
 

@@ -70,5 +70,6 @@ export function modeText({ load: { mode, connections } }: LoadReport): string {
 /** Names the operations that a violation hit, and one key. Empty if its message does that. */
 export function hitTexts({ operations = [], key }: LoadReport["violations"][number]): readonly string[] {
   if (operations.length === 0) return [];
-  return [`in ${operations.join(" and ")}${key === null ? "" : `, for example with the key ${key}`}`];
+  const names = `${operations.length === 1 ? "operation" : "operations"} ${operations.join(" and ")}`;
+  return [`in the ${names}${key === null ? "" : `, for example with the key ${key}`}`];
 }
