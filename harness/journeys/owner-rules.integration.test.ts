@@ -6,15 +6,15 @@ import { reportSchema } from "../report/report.ts";
 
 const command = `exec "${process.execPath}" "${join(import.meta.dirname, "../dev/testing/points-server.js")}"`;
 
-async function runWith(rules: Readonly<Record<string, string>>) {
+async function runWith(rules: Readonly<Record<string, string>>, smoke: object = { command }, files = {}) {
   const start = {
     command,
     env: { PORT: "${port}", DATABASE_URL: "${postgres}", FORGETS: "" },
     ready: "GET /",
     replicas: 1,
   };
-  const file = { name: "points", start, journeys: { smoke: { command } }, rules };
-  const directory = await temporaryFiles({ "target.yaml": JSON.stringify(file) });
+  const file = { name: "points", start, journeys: { smoke }, rules };
+  const directory = await temporaryFiles({ "target.yaml": JSON.stringify(file), ...files });
   return idemproof(["run", ".", "--json", "--route", "/bonuses", "--only", "duplicates-at-once"], { directory });
 }
 
@@ -26,6 +26,20 @@ test("a rule that the recorded request breaks fails once, and a rule that holds 
   expect(code, stderr).toBe(1);
   expect(reportSchema.parse(JSON.parse(stdout)).invariants.flatMap(({ violations }) => violations)).toMatchObject([
     { kind: "broken-rule", route: { identity: { name: "a clean sequence", wrong: ["rule no-bonus: broken"] } } },
+  ]);
+});
+
+test("a rule fails also if only a later request of a route breaks it", async () => {
+  const steps = [5, -5, 7].map((amount, at) => ({
+    request: { path: "/webhooks/bonuses", body: { id: `evt_3f9a1c7be20${at}`, type: "points.earned", amount } },
+  }));
+  const rules = { positive: "select * from bonuses where amount < 0" };
+
+  const { code, stdout, stderr } = await runWith(rules, { file: "a.yaml" }, { "a.yaml": JSON.stringify({ steps }) });
+
+  expect(code, stderr).toBe(1);
+  expect(reportSchema.parse(JSON.parse(stdout)).invariants.flatMap(({ violations }) => violations)).toMatchObject([
+    { kind: "broken-rule", route: { identity: { wrong: ["rule positive: broken"] } } },
   ]);
 });
 

@@ -31,7 +31,7 @@ export interface JourneyRequest extends FixedRequest, Exchanged, OnceEvidence, T
   readonly after: Checkpoint;
   /** What the request and its background work changed in the stores. */
   readonly changes: readonly StateChange[];
-  /** A fingerprint that is equal for requests with the same route, status, and kinds of writes. */
+  /** A fingerprint that is equal for requests with the same route, status, kinds of writes, and broken rules. */
   readonly shape: string;
   /**
    * Only for a timed job: how to reach the state in which it has work.
@@ -70,7 +70,7 @@ export function requestsOf(
         ...(isPage({ ...one, response }) && { isPage: true }),
         after: one.inSuite?.sequence === next?.inSuite?.sequence ? (next?.before ?? end) : one.settled,
         changes,
-        shape: JSON.stringify([withItem, response.status, one.way, writesIn(changes)]),
+        shape: JSON.stringify([withItem, response.status, one.way, writesIn(changes), ...(one.breaks ?? [])]),
       },
       journey,
     );

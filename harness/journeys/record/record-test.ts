@@ -40,6 +40,7 @@ import { type Checkpoint, changedRows } from "../play/state/checkpoint.ts";
 import { PathTokens } from "./path-tokens.ts";
 import { type Around, Recorder } from "./recorder.ts";
 import { tellingCount } from "./request-count.ts";
+import { watchRules } from "./rule-breakers.ts";
 import { seenQueues, type Work } from "./seen-jobs.ts";
 
 const HANGS_AFTER_MS = 60_000;
@@ -76,6 +77,8 @@ export interface Exchanged {
   readonly way: string;
   /** With `--since`: the time spans in which code coverage was measured for the request, and for its jobs. */
   readonly windows?: readonly CoverageWindow[];
+  /** The `rules` of the target file that held before this request, and not after it. */
+  readonly breaks?: readonly string[];
   /** The tables that the request has read. */
   readonly reads: readonly string[];
   /** The statements and calls of the request and of its background work. */
@@ -133,7 +136,7 @@ export async function recordTest(
   await using recorder = await Recorder.open(
     url,
     journey.port ?? 0,
-    withCheckpoints(target, exchanges, PAUSES_MS[pauses], new PathTokens(secrets), running),
+    withCheckpoints(target, exchanges, PAUSES_MS[pauses], new PathTokens(secrets), service),
   ).catch((error: Error) => Promise.reject(new TestFailure("usage", `journeys.${name}: ${error.message}`)));
   await target.gate.asking(() => recorder.checkHost(service.target.file.start?.ready));
   const { origin } = recorder.url;
@@ -209,8 +212,10 @@ export function withCheckpoints(
   exchanges: (Exchanged & Work)[],
   pauseMs: number,
   tokens: PathTokens,
-  { dependencies: mocks, lineHook }: RunContext["running"],
+  service: RunContext,
 ): Around {
+  const { dependencies: mocks, lineHook } = service.running;
+  const newlyBroken = watchRules(service);
   const calls = mocks?.log.calls ?? [];
   const { gate } = target;
   /** The routes that did no work after their response. The recorder skips the pause for their later requests. */
@@ -291,6 +296,7 @@ export function withCheckpoints(
       steps: [...gate.observed],
       dependencies,
       ofJobs,
+      breaks: await newlyBroken(before, settled),
       ...(ofRequest && ofJob && { windows: [ofRequest, ofJob] }),
     });
   };

@@ -38,7 +38,7 @@ export async function openServiceClient(
 ): Promise<ServiceClient> {
   const sent: (Exchanged & Work)[] = [];
   const calls = service.running.dependencies?.log.calls ?? [];
-  const around = withCheckpoints(target, sent, pauseMs, new PathTokens(service.secrets), service.running);
+  const around = withCheckpoints(target, sent, pauseMs, new PathTokens(service.secrets), service);
   const recorder = await Recorder.open(service.running.urls[0] as URL, 0, around);
   await target.gate.asking(() => recorder.checkHost(service.target.file.start?.ready));
   const send: ServiceClient["send"] = async (request, tested) => {
