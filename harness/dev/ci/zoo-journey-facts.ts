@@ -54,6 +54,8 @@ export const SYMPTOMS: readonly (readonly [RegExp, readonly string[]])[] = [
   [/late repeat/, ["inbox-forgets-early"]],
   [/its job pauses/, ["reconciler-completes-anyway"]],
   [/own rate limit/, ["rate-limit-stored"]],
+  [/comes early/, ["webhook-before-commit", "webhook-echoes-call"]],
+  [/after a later event/, ["stale-event-wins"]],
   [/evicted/, ["cache-decides"]],
   [/crash of the database/, ["claim-not-durable"]],
   [/lost reply/, ["redis-write-resent"]],
@@ -68,8 +70,6 @@ export const SYMPTOMS: readonly (readonly [RegExp, readonly string[]])[] = [
   [/paid-in-full/, ["payment-drops-cents"]],
 ];
 
-const OF_STRIPE = "Stripe's mock sends its webhooks only to operations, and the test sends none";
-
 /** Why a quick run of a journey does not show each of the other defects. */
 export const NOT_AS_JOURNEYS: Readonly<Record<string, string>> = {
   "busy-store-skips-key": "it needs a load",
@@ -79,9 +79,6 @@ export const NOT_AS_JOURNEYS: Readonly<Record<string, string>> = {
   "consumer-without-inbox": "a run cannot restore Kafka",
   "resharded-between-retries": "a journey deploys no other version",
   "outbox-per-delivery": "its relay sends nothing, so the run is inconclusive and asks for the receiver",
-  "return-races-webhook": OF_STRIPE,
-  "stale-event-wins": OF_STRIPE,
-  "two-events-two-credits": OF_STRIPE,
-  "webhook-before-commit": OF_STRIPE,
-  "webhook-echoes-call": OF_STRIPE,
+  "return-races-webhook": "its return page needs a paid checkout, and only operations simulate a customer who pays",
+  "two-events-two-credits": "a test that sends both events gets both credits, so only an owner's rule shows the defect",
 };

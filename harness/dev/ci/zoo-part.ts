@@ -138,10 +138,13 @@ export const BROKEN_JOURNEYS: readonly Group[] = [
       "scope-by-token",
       "scope-without-resource",
       "server-error-stored",
+      "stale-event-wins",
       "state-checked-before-key",
       "takeover-ignores-payload",
       "takeover-without-fencing",
       "total-applied-twice",
+      "webhook-before-commit",
+      "webhook-echoes-call",
     ],
   },
 ];

@@ -6,6 +6,7 @@ import { parse } from "yaml";
 import { filledIn } from "../../core/placeholder.ts";
 import type { SavedStep } from "../../model/target/journeys.ts";
 import type { TargetFile } from "../../model/target/target.ts";
+import { stripeSteps } from "./zoo-stripe-steps.ts";
 
 type Operation = NonNullable<TargetFile["operations"]>[string];
 type Headers = Readonly<Record<string, string>> | undefined;
@@ -28,7 +29,8 @@ export async function writeJourneyOf(
   edit = (file: TargetFile) => file,
 ): Promise<string> {
   const file = edit(parse(await readFile(path, "utf8"), { merge: true }) as TargetFile);
-  const steps = [...requestSteps(file, needsCall), ...webhookSteps(file)];
+  const [first = ""] = file.dependencies?.["stripe"]?.webhook ? Object.keys(file.operations ?? {}) : [];
+  const steps = stripeSteps(first) ?? [...requestSteps(file, needsCall), ...webhookSteps(file)];
   const start = file.start ?? { directory: "." };
   const target = {
     ...Object.fromEntries(KEPT.map((key) => [key, file[key]])),
