@@ -65,9 +65,18 @@ test.each([
   const steps: readonly Step[] | undefined = (await jobsOf({}, target))["key-cost"]?.steps;
   expect(steps && [steps[0]?.with, commandsIn(steps).at(-1)]).toEqual(
     hasJob
-      ? [{ "fetch-depth": 0 }, expect.stringMatching(/ bench target.yaml --against "\$IDEMPROOF_BASE"$/)]
+      ? [{ "fetch-depth": 0 }, expect.stringMatching(/ bench target.yaml --against "\$IDEMPROOF_BASE"/)]
       : undefined,
   );
+});
+
+test.each([
+  ["${postgres}", ""],
+  ["sqlite:${scratch}/app.db", " --threshold 'p50 <= base + 10%'"],
+])("that job needs counts of statements only if it can get them: %s", async (database, limit) => {
+  const target = `start: { env: { DATABASE_URL: "${database}" } }\noperations: { pay: {} }`;
+  const command = commandsIn((await jobsOf({}, target))["key-cost"].steps).at(-1);
+  expect(command?.replace(/.* bench /, "")).toBe(`target.yaml --against "$IDEMPROOF_BASE"${limit}`);
 });
 
 /** Evaluates the expressions in a text. They use only the operators that JavaScript has too. */

@@ -91,7 +91,10 @@ function pullRequestJob(project: CiProject, source: PackageSource, file: Workflo
 
 /** A job of its own, so that no other work shares its machine. It saves no cache, because the other job does. */
 function benchJob(project: CiProject, source: PackageSource, file: WorkflowFile) {
-  const run = runStep(project, source, file, ["bench", '--against "$IDEMPROOF_BASE"'], { IDEMPROOF_BASE: BASE });
+  // A bench counts statements only at a database server. Without this limit, it could never pass another service.
+  const limit = /\$\{(postgres|mysql|redis)/.test(project.values) ? "" : " --threshold 'p50 <= base + 10%'";
+  const flags = `--against "$IDEMPROOF_BASE"${limit}`;
+  const run = runStep(project, source, file, ["bench", flags], { IDEMPROOF_BASE: BASE });
   return {
     ...runnerOf(project, BUDGET_MINUTES.bench),
     steps: [
