@@ -42,7 +42,8 @@ export async function lastListReading(list: PagedList, reader: Reader): Promise<
   if (last.failure !== null || !lacks(last)) return { ...last, quiet: last.failure === null };
   const whole = await read("whole");
   const listed = whole.effects?.map(({ operation }) => operation) ?? [];
-  const isCovered = list.end === "proven" || (list.end === "silent" && spansRun(listed, acknowledged));
+  const own = acknowledged.filter((marker) => !list.foreignMarkers.has(marker));
+  const isCovered = list.end === "proven" || (list.end === "silent" && spansRun(listed, own));
   const mayBeCut = lacks(whole) && !isCovered;
   const cut = `${list.reader.source.line} lacks objects of this run, and does not show where it ends: ask for a larger page, such as with ?limit=1000`;
   const partial = whole.failure ?? whole.partial ?? (mayBeCut ? cut : undefined);

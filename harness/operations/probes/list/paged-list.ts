@@ -43,6 +43,8 @@ export class PagedList {
   end: ListEnd = "open";
   /** How long the last reading waited for late rows. */
   watchedMs: number | undefined;
+  /** The markers that a reading took from a second user's list. They say nothing about the order of this one. */
+  foreignMarkers: ReadonlySet<string> = new Set();
   #path: string;
   #isWidened = false;
   #old: Page | undefined;

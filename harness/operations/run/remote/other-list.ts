@@ -8,6 +8,7 @@ import type { Reading } from "../../../service/stores/reading.ts";
 import { type Extent, readList } from "../../probes/http.ts";
 import type { ListEnd } from "../../probes/list/list-end.ts";
 import type { PagedList } from "../../probes/list/paged-list.ts";
+import { textOf } from "../../probes/probe-rows.ts";
 import { isSuccess, type Sent } from "../calibration/plain-request.ts";
 import type { Setting } from "./experiment.ts";
 import { listHeaders, pagedList } from "./open-list.ts";
@@ -43,6 +44,7 @@ export async function readerOfUsers(
     const known = new Set(rows.map((row) => JSON.stringify(row)));
     const own = listed.rows.filter((row) => !known.has(JSON.stringify(row)) || isNamedTo(row, second));
     const [ofFirst, ofSecond] = [read(rows, first), read(own, second)];
+    setting.list.foreignMarkers = new Set(ofSecond.rows.map((row) => textOf(row["operation"])));
     const isCut =
       extent === "whole" &&
       mayBeCut({ end: other.end, length: listed.rows.length }, { end: setting.list.end, length: rows.length });
