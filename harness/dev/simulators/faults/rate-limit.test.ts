@@ -1,5 +1,6 @@
 import { expect, test } from "vitest";
-import { type Case, playPhase, type Sketch } from "./stand-in-route.ts";
+import { retryAfterRateLimit } from "../../../journeys/trials/columns/errors/rate-limit.ts";
+import { type Case, playPhase, type Sketch, standInRoute } from "./stand-in-route.ts";
 
 const RETRY = "A with the key of a 429";
 
@@ -29,4 +30,15 @@ test.for<Case>([
   ["code without a rate limit gets no crowd", { ...limited("429", "201", "429"), source: "" }, []],
 ])("%s", async ([, sketch, lines]) => {
   expect((await playPhase("the service's own rate limit", sketch)).lines).toEqual(lines);
+});
+
+test("the preparation of a saved trial ends the limit with a restart", async () => {
+  const restores: unknown[] = [];
+  const send = async (_: unknown, __: unknown, options: unknown) => {
+    restores.push(options);
+    return { end: { responses: [] } };
+  };
+  const { route } = standInRoute({ plays: { ...limited().plays, send } });
+  await retryAfterRateLimit(route, 6);
+  expect(restores).toEqual([{ restarts: true }]);
 });

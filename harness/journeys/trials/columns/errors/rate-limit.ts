@@ -16,6 +16,7 @@ import { takeSteps } from "../../../play/steps/play-steps.ts";
 import { copyOf } from "../../experiments/requests/variants.ts";
 import { hasOwnKey, type JourneyRoute, type Phase } from "../../journey-route.ts";
 import { freshKey, withFreshKey } from "../../keys/key-place.ts";
+import type { Screened } from "../../keys/key-play.ts";
 
 /** The most requests. Only a few go at once, because more could fill the service's pool of connections. */
 export const CLIENTS = { quick: 48, whole: 120, atOnce: 6 };
@@ -29,25 +30,36 @@ const STILL_LIMITED = "the service's own rate limit did not end. Shorten its per
 const searchOf = onceFor((_: RestorableTarget) => ({ hasEnded: false }));
 
 export const tryRateLimit: Phase = async (route, { isQuick }) => {
-  const { run, service, target, plays } = route;
+  const { run, service, target } = route;
   const search = searchOf(target);
   if (search.hasEnded || !hasOwnKey(route)) return;
   if (!service.target.texts?.().some(({ text }) => RATE_LIMIT.test(text))) return;
-  const plan = await retryAfterRateLimit(route, CLIENTS[isQuick ? "quick" : "whole"]);
-  search.hasEnded = isQuick && plan === undefined;
-  if (plan === undefined) return;
+  const retry = await retryAfterRateLimit(route, CLIENTS[isQuick ? "quick" : "whole"]);
+  search.hasEnded = isQuick && retry === undefined;
+  if (retry?.isSuspect) await run.try(retry.plan());
+};
+
+/** Reaches the rate limit, ends it, and retries the refused request. Undefined if the service has refused none. */
+export async function retryAfterRateLimit(route: JourneyRoute, clientsMax: number): Promise<Screened | undefined> {
+  const { run, plays, checkpoints } = route;
+  const plan = await afterRefusal(route, clientsMax);
+  if (plan === undefined) return undefined;
   // A restart ends a limit that counts in memory.
   const { end } = await plays.send({ ...plan, kind: "clean" }, (play) => takeSteps(play, 0), { restarts: true });
-  const [retry, newcomer] = end.responses.map(({ status }) => status === TOO_MANY_REQUESTS);
-  if (retry && newcomer) run.candidates.leaveOpen(RETRY, STILL_LIMITED);
-  else if (retry) await run.try(plan);
-};
+  const [isRefused = false, isLimited = false] = end.responses.map(({ status }) => status === TOO_MANY_REQUESTS);
+  if (isRefused && isLimited) {
+    run.candidates.leaveOpen(RETRY, STILL_LIMITED);
+    // Without this state, a saved trial cannot count as repaired.
+    checkpoints.delete(AFTER_RATE_LIMIT);
+  }
+  return { isSuspect: isRefused && !isLimited, plan: () => plan };
+}
 
 /**
  * Saves the state in which a refused client has waited for all of its patience, and plans its retries. The recorded
- * request comes between them, and shows that the limit has ended. Undefined if the service has refused no request.
+ * request comes between them, and shows that the limit has ended.
  */
-export async function retryAfterRateLimit(route: JourneyRoute, clientsMax: number): Promise<TrialPlan | undefined> {
+async function afterRefusal(route: JourneyRoute, clientsMax: number): Promise<TrialPlan | undefined> {
   const { name, plays, requests, target, learnt } = route;
   const play = await plays.begin(sequenceTrial("clean", [name]));
   const clients = Array.from({ length: clientsMax }, (_, at) => withNewKey(route, `(client ${at + 1})`));
