@@ -27,6 +27,13 @@ test("a project in another language is built, migrated, and started as its Makef
   });
 });
 
+test("a recipe may quote an argument", async () => {
+  expect(await proposed("start:\n\telixir -e 'Shop.main()'", {})).toMatchObject({
+    command: "exec elixir -e 'Shop.main()'",
+  });
+  expect(await proposed("start:\n\telixir -e '$(shell cat main)'", {})).toBeUndefined();
+});
+
 test("without a Makefile, such a project still gets the SQLite file of its sample", async () => {
   const project = projectAt(await temporaryFiles({ ".env.example": "STORE=data/shop.db\nCOLOUR=red" }));
   expect(sampleDatabases(project)).toEqual([{ name: "STORE", value: "${scratch}/app.db" }]);

@@ -19,6 +19,8 @@ const REFERENCE = /\$\$|\$[({](\w+)[)}]/g;
 const STARTS = [/^start$/, /^(run|serve|server)$/, /^(start|run)[-_](server|api|local)$/];
 const MIGRATIONS = [/^(db[-_])?migrat(e|ions?)[-_]up$/, /^(db[-_])?migrate([-_]db)?$/, /^(init[-_]?db|db[-_]init)$/];
 const PLAIN = /^[\w./][\w ./:=,"'${}-]*$/;
+/** Matches an argument in single quotes that neither the shell nor `make` would change. */
+const QUOTED = /'[^'$]*'/g;
 /** Matches a command that names the developer's own server, or that needs a shell or `make` around it. */
 const UNFIT = /docker|podman|:\/\/|\bhost=|^(cd|export|source|\.|rm|psql|mysql|make|\$MAKE) /;
 const LEADING_VARIABLES = /^([A-Z_]+=("[^"]*"|\S*) +)+/;
@@ -65,7 +67,8 @@ export function madeCommands(files: ProjectFiles): readonly string[] {
 /** The first recipe with one of these names whose commands all fit a run. Empty if there is none. */
 function recipeOf(files: ProjectFiles, names: readonly RegExp[]): readonly string[] {
   const rules = rulesOf(files);
-  const fits = (command: string) => PLAIN.test(command) && !UNFIT.test(command) && withoutSecrets(command) === command;
+  const fits = (command: string) =>
+    PLAIN.test(command.replaceAll(QUOTED, "")) && !UNFIT.test(command) && withoutSecrets(command) === command;
   const recipes = names
     .flatMap((pattern) => rules.filter(({ name }) => pattern.test(name)))
     // A variable before a command would override that of the run.

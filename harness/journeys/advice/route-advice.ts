@@ -41,7 +41,7 @@ import {
 import { lostRecord, unsavedRecord } from "./repairs/lost-records.ts";
 import { openTransactionRepair } from "./repairs/open-transaction.ts";
 import { doubleTakeover, expiredLease, readBesideWrite, releasedLock, unlockedRead } from "./repairs/races.ts";
-import { leftByRefusal, refusalAsError } from "./repairs/refusals.ts";
+import { leftByRefusal, refusalAsError, uncaughtConflict } from "./repairs/refusals.ts";
 import {
   finishedJobTaken,
   ignoredGuard,
@@ -72,6 +72,7 @@ const RULES: Readonly<Record<FailedTrial["route"]["disturbance"], readonly Rule[
     limitBeforeKey,
     leftByRefusal,
     refusalAsError,
+    uncaughtConflict,
     finishedJobTaken,
     keyOfCredential,
     deletedKey,

@@ -2,6 +2,8 @@
 
 /** Matches the clause with which a query locks the rows that it reads. */
 export const ROW_LOCK = /\bfor (no key |key )?(update|share)\b|\block in share mode\b/;
+/** Matches the traced result of a write that a unique constraint of PostgreSQL or MySQL has refused. */
+export const UNIQUE_VIOLATION = /^error (23505|1062)\b/;
 
 /** Whether the statement reads or changes data, or calls a procedure, in SQL. False for a Redis command. */
 export function isDataStatement(text: string): boolean {

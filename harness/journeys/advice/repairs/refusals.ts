@@ -1,5 +1,7 @@
 /** Suggests fixes for how a request is refused, and for what it leaves behind. */
+
 import { isRaceForLimit } from "../../../model/run/trial-plan.ts";
+import { UNIQUE_VIOLATION } from "../../../model/text/sql.ts";
 import { isAt, isLasting, isWrite, note, rowsOf } from "../../../report/trace/timeline.ts";
 import { quoted, type Repair, type Seen } from "./seen.ts";
 
@@ -41,5 +43,18 @@ export function refusalAsError({ trial: { plan, sent }, violation, wrong, last }
     title: "refuse the request with a 4xx status",
     text: `Catch ${refused ? "the error of this statement" : "the error that follows this statement"}, and respond with 409 or 422. A client retries after a 5xx, so its request may take effect much later.`,
     facts: ["The request beyond the limit has no effect, and gets a server error although no fault was injected."],
+  };
+}
+
+/** Detects a repeat that only a unique constraint stops, and whose error reaches the client as a server error. */
+export function uncaughtConflict({ violation, last }: Seen): Repair | undefined {
+  const refused = last.findLast(({ step }) => UNIQUE_VIOLATION.test(step.result));
+  if (refused === undefined || violation.kind !== "server-error") return undefined;
+  return {
+    id: "replay-first-response",
+    about: refused.step,
+    title: "give a retry the first result, and not the error of the unique constraint",
+    text: "Catch the unique violation, and read the row that the first request has stored. Return it if the payload is the same, and 409 or 422 if not.",
+    facts: [`A unique constraint refuses ${quoted(refused)}, and the retry gets a server error.`],
   };
 }

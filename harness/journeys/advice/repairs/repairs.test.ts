@@ -143,6 +143,15 @@ describe("a race", () => {
 });
 
 describe("a repeat", () => {
+  test("a 500 from a unique constraint is blamed on the refused write, and not on an earlier read", () => {
+    const route = { statuses: [201, 500], repeat: { effect: "refused", status: 500 } } as const;
+    const read = "select * from invoices";
+    const refused = { ...FAILS, result: "error 23505: duplicate key value" };
+    expect(advised(route, [0, read], [0, INSERT], [1, read], [1, INSERT, refused])).toBe(
+      `give a retry the first result, and not the error of the unique constraint @ ${INSERT}`,
+    );
+  });
+
   test("a claim whose result is ignored is named", () => {
     const claim = "insert into keys values (?) on conflict do nothing";
     const again = { ...KEY, result: "INSERT 0 0" };

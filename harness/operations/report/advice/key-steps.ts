@@ -4,7 +4,7 @@ import type { Recorded } from "../../../model/run/history.ts";
 import type { PlainWrite } from "../../../model/run/plain-write.ts";
 import { isSuccess } from "../../../model/run/responses.ts";
 import type { TracedStatement } from "../../../model/run/trace.ts";
-import { onlyInserts } from "../../../model/text/sql.ts";
+import { onlyInserts, UNIQUE_VIOLATION } from "../../../model/text/sql.ts";
 import { orderOf } from "../../../report/reported-interleaving.ts";
 import { deedsOf } from "../../../report/trace/deeds.ts";
 import {
@@ -19,8 +19,6 @@ import {
 import type { Incident } from "./incident.ts";
 import { tableOf, writesOf } from "./statements.ts";
 
-/** The unique violation codes of PostgreSQL and MySQL. */
-const UNIQUE_VIOLATION = /^error (23505|1062)\b/;
 const ANTI_JOIN = /\bnot (exists|in) ?\(\s*select\b/;
 
 export type Statement = Deed<TracedStatement>;
