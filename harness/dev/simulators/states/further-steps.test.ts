@@ -76,6 +76,14 @@ test.for<[string, Setting, string[]]>([
     ]);
 });
 
+test("a refusal that does not come again is no limit", async () => {
+  let tries = 0;
+  const facts: Options["facts"] = (_, { path }) => path.length === 5 && tries++ === 0 && { outcome: "refused" };
+  const states = await statesOf({ new: { pay: "new" } }, { limit: { recorded: 5, largest: 5, huge: 99 }, facts });
+  expect(tries).toBeGreaterThan(0);
+  expect(states.filter(({ after }) => after.at(-1)?.endsWith("its limit"))).toEqual([]);
+});
+
 test("the search goes on after a step that books nothing", async () => {
   const states = await statesOf(chain(2), { facts: (_, { path }) => path.length === 0 && { outcome: "runs" } });
   expect(states.map(({ after }) => after.length)).toEqual([0, 1, 2]);

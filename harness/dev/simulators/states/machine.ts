@@ -3,7 +3,7 @@
  * tests can explore an object's states, and replay saved states, without a service.
  */
 
-import type { Explorer, State, Transition } from "../../../journeys/trials/experiments/states/explorer.ts";
+import { Explorer, type State, type Transition } from "../../../journeys/trials/experiments/states/explorer.ts";
 import type { ObjectAction, ObjectKind } from "../../../journeys/trials/experiments/states/object-kinds.ts";
 import { searchOf } from "../../../journeys/trials/experiments/states/search.ts";
 import type { Step } from "../../../journeys/trials/experiments/states/steps.ts";
@@ -66,6 +66,7 @@ export function explorerOn(machine: Machine, { actions = ACTIONS, saved = [], fa
     resources: new Map(),
     start: async () => start,
     take,
+    takeSurely: Explorer.prototype.takeSurely,
   } as unknown as Explorer;
 }
 

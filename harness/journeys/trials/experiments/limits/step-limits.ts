@@ -48,7 +48,8 @@ export async function atEndOfHeadroom(explorer: Explorer, from: State, step: Ste
 export async function repeated(explorer: Explorer, from: State, step: Step, most: number) {
   let state = from;
   const { end } = await untilRefused(most, async () => {
-    const transition = await explorer.take(state, step);
+    // One of many requests may fail by chance. A snapshot that saved this as a limit would fail the next run.
+    const transition = await explorer.takeSurely(state, step);
     if (transition?.outcome !== "books") return transition ? "refused" : "unsent";
     state = transition.to;
     return "accepted";

@@ -104,6 +104,16 @@ export class Explorer {
     return from.next.get(step.name);
   }
 
+  /** Like `take`, but a new refusal counts only if the service repeats it. */
+  async takeSurely(from: State, step: Step): Promise<Transition | undefined> {
+    const isKnown = from.next.has(step.name);
+    const first = await this.take(from, step);
+    if (isKnown || first?.outcome !== "refused") return first;
+    from.next.delete(step.name);
+    this.transitions.splice(this.transitions.indexOf(first), 1);
+    return this.take(from, step);
+  }
+
   async #send(from: State, step: Step): Promise<Transition | undefined> {
     const { sender } = this;
     sender.route.run.turn.yieldIfOver();
