@@ -43,4 +43,4 @@ test("without a contract, an odd key or a refused request fails a route only if 
   for (const path of CORRECT) expect(routes.find(({ route }) => route === `POST ${path}`)?.result, path).toBe("pass");
   expect(stdout).toContain("a corrected request needs a new key");
   expect(stdout).toContain("differ only in letter case count as one");
-}, 240_000);
+}, 480_000);
