@@ -329,3 +329,13 @@ test.each([
     Object.assign(write, { database: write.hasKey ? database : "postgres" });
   expect(toldCauses(reportOf(judge(historyOf(events), invariants)))[0]?.lead.advice?.title).toBe(title);
 });
+
+test("a completed record without its effect gets its repair also if it has expired since", () => {
+  const sketch = failed(answer(201, { id: "1" }, { "idempotency-replayed": "true" }));
+  const events = sketch
+    .observed(60, [], [{ key: "key", state: "completed" }])
+    .books([])
+    .events();
+
+  expect(toldCauses(reportOf(judge(historyOf(events), invariants)))[0]?.lead.advice?.id).toBe("commit-key-with-effect");
+});

@@ -53,7 +53,7 @@ export const commitKeyWithEffect: Repair = {
   evidence(incident) {
     const {
       violation,
-      history: { records, run },
+      history: { records, observations, run },
       last,
     } = incident;
     if (wrongSitesOf(incident).some(isFile)) return null;
@@ -76,7 +76,12 @@ export const commitKeyWithEffect: Repair = {
     }
     if ("fact" in commit)
       return isLost && commit.when === "after" ? null : { ...found, facts: [...found.facts, commit.fact] };
-    const states = records.known ? (records.value.get(last.attempt.key ?? "") ?? []) : [];
+    const { key } = last.attempt;
+    // In a slow run, the record may have expired before the last snapshot.
+    const earlier = observations
+      .flatMap((one) => one.records ?? [])
+      .flatMap((one) => (one.key === key ? one.state : []));
+    const states = [...earlier, ...(records.known ? (records.value.get(key ?? "") ?? []) : [])];
     const isCompleted = states.some((state) => run.completedStates.includes(state));
     // A replayed response proves that the failed request stored its response.
     const isStored = found.attempts.some((one) => hasResponse(one) && isMarkedReplay(run.contract, one));
