@@ -27,7 +27,11 @@ test.for<Case>([
   ],
   ["a retry that is served needs none", limited("201", "201", "201"), []],
   ["a limit that does not end stays open", limited("429", "429", "429"), ["limit: a retry after the rate limit"]],
-  ["code without a rate limit gets no crowd", { ...limited("429", "201", "429"), source: "" }, []],
+  [
+    "a limit that only a library has gets the trial too",
+    { ...limited("429", "201", "429"), source: "" },
+    [`${RETRY} > A > ${RETRY} expects=[${RETRY},A]`],
+  ],
 ])("%s", async ([, sketch, lines]) => {
   expect((await playPhase("the service's own rate limit", sketch)).lines).toEqual(lines);
 });

@@ -20,22 +20,22 @@ import type { Screened } from "../../keys/key-play.ts";
 
 /** The most requests. Only a few go at once, because more could fill the service's pool of connections. */
 export const CLIENTS = { quick: 48, whole: 120, atOnce: 6 };
-/** Those requests cost time, so a service gets them only if its code mentions a rate limit. */
+/** Each service gets those requests at one route. Such a word in its code only adds the other routes. */
 const RATE_LIMIT = /\b429\b|rate.?limit|throttl|too.?many.?requests/i;
 
 const RETRY = { situation: "errors", id: "a retry after the rate limit" } as const;
 const STILL_LIMITED = "the service's own rate limit did not end. Shorten its period in start.env";
 
-/** With `--quick`, the search ends at the first route that reaches no limit. */
+/** The requests cost time, so the search may end at the first route that reaches no limit. */
 const searchOf = onceFor((_: RestorableTarget) => ({ hasEnded: false }));
 
 export const tryRateLimit: Phase = async (route, { isQuick }) => {
   const { run, service, target } = route;
   const search = searchOf(target);
   if (search.hasEnded || !hasOwnKey(route)) return;
-  if (!service.target.texts?.().some(({ text }) => RATE_LIMIT.test(text))) return;
   const retry = await retryAfterRateLimit(route, CLIENTS[isQuick ? "quick" : "whole"]);
-  search.hasEnded = isQuick && retry === undefined;
+  const triesAllRoutes = !isQuick && service.target.texts?.().some(({ text }) => RATE_LIMIT.test(text));
+  search.hasEnded = retry === undefined && !triesAllRoutes;
   if (retry?.isSuspect) await run.try(retry.plan());
 };
 
