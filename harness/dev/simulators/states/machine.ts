@@ -66,6 +66,9 @@ export function explorerOn(machine: Machine, { actions = ACTIONS, saved = [], fa
     resources: new Map(),
     start: async () => start,
     take,
+    takeOnce(this: Explorer, from: State, step: Step) {
+      return this.take(from, step);
+    },
     takeSurely: Explorer.prototype.takeSurely,
   } as unknown as Explorer;
 }

@@ -87,7 +87,7 @@ export async function candidatesInStates(phase: Phase, setting: OrderSetting): P
   });
   for (const kind of objectKindsOf(route)) {
     const { start, take, transitions } = explorerOn(setting.machine, { facts });
-    Object.assign(explorerOf(route, kind), { start, take, transitions, saved });
+    Object.assign(explorerOf(route, kind), { start, takeOnce: take, transitions, saved });
   }
   const others = all
     .slice(3)

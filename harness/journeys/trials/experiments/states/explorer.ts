@@ -2,6 +2,7 @@
 
 import { hasEffect } from "../../../../model/run/object-states.ts";
 import type { SavedState, StepOutcome } from "../../../../model/target/saved-state.ts";
+import { TOO_MANY_REQUESTS } from "../../../play/play.ts";
 import type { JourneyRequest } from "../../../record/journey-requests.ts";
 import type { JourneyRoute } from "../../journey-route.ts";
 import { effectsOf, type StepEffects } from "../bounds/step-effects.ts";
@@ -61,6 +62,11 @@ export function isAfterWait({ path }: State): boolean {
   return path.some(({ step }) => step.action.age);
 }
 
+/** A server error or a rate limit says nothing about the state of the object. */
+function mayBeChance({ sent: { response } }: Transition): boolean {
+  return response.status >= 500 || response.status === TOO_MANY_REQUESTS;
+}
+
 const explorers = new WeakMap<ObjectKind, Explorer>();
 
 export function explorerOf(route: JourneyRoute, kind: ObjectKind): Explorer {
@@ -99,19 +105,24 @@ export class Explorer {
     return this.#start;
   }
 
-  async take(from: State, step: Step): Promise<Transition | undefined> {
-    if (!from.next.has(step.name)) from.next.set(step.name, await this.#send(from, step));
-    return from.next.get(step.name);
+  /** Sends a step once in each state. A snapshot saves refusals, so one that may be chance must come again. */
+  take(from: State, step: Step): Promise<Transition | undefined> {
+    return this.takeSurely(from, step, mayBeChance);
   }
 
-  /** Like `take`, but a new refusal counts only if the service repeats it. */
-  async takeSurely(from: State, step: Step): Promise<Transition | undefined> {
+  /** Sends a step. A new refusal that is doubtful counts only if the service repeats it. */
+  async takeSurely(from: State, step: Step, isDoubtful = (_: Transition) => true): Promise<Transition | undefined> {
     const isKnown = from.next.has(step.name);
-    const first = await this.take(from, step);
-    if (isKnown || first?.outcome !== "refused") return first;
+    const first = await this.takeOnce(from, step);
+    if (isKnown || first?.outcome !== "refused" || !isDoubtful(first)) return first;
     from.next.delete(step.name);
     this.transitions.splice(this.transitions.indexOf(first), 1);
-    return this.take(from, step);
+    return this.takeOnce(from, step);
+  }
+
+  async takeOnce(from: State, step: Step): Promise<Transition | undefined> {
+    if (!from.next.has(step.name)) from.next.set(step.name, await this.#send(from, step));
+    return from.next.get(step.name);
   }
 
   async #send(from: State, step: Step): Promise<Transition | undefined> {
