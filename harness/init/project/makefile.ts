@@ -64,7 +64,7 @@ export function madeCommands(files: ProjectFiles): readonly string[] {
   return rulesOf(files).flatMap(({ commands }) => commands);
 }
 
-/** The first recipe with one of these names whose commands all fit a run. Empty if there is none. */
+/** Returns the commands of the first rule that has one of these names, and that a run can use as it is. */
 function recipeOf(files: ProjectFiles, names: readonly RegExp[]): readonly string[] {
   const rules = rulesOf(files);
   const fits = (command: string) =>

@@ -17,6 +17,7 @@
 import type { TrialReview } from "../../model/run/route-facts.ts";
 import type { RouteGroup, RouteTrial } from "../../model/run/route-group.ts";
 import type { RouteJudge } from "../../model/run/route-judge.ts";
+import { joinedMeasures } from "../../model/run/route-measures.ts";
 import type { CellGap } from "../../model/run/scorecard.ts";
 import type { TrialFamily } from "../../model/run/trial-identity.ts";
 import type { TrialPlan } from "../../model/run/trial-plan.ts";
@@ -26,10 +27,10 @@ import { redacted } from "../../model/target/secrets.ts";
 import { candidateIdOf, type PlannedTrial } from "../plans/planned-trial.ts";
 import { learnSlowPolls } from "./background/slow-polls.ts";
 import { probeCalls } from "./baselines/doubled-calls.ts";
-import { learnKeptTimes } from "./baselines/kept-times.ts";
 import { CandidateLog, type CandidateName } from "./candidate-log.ts";
 import { isWrong } from "./ending/ending.ts";
 import type { Findings, NamedPlan } from "./findings.ts";
+import { isCausedByAge } from "./follow-up/aged-values.ts";
 import { judgeDoubledCall } from "./follow-up/doubled-call.ts";
 import { explainFailure } from "./follow-up/explain-failure.ts";
 import type { Healer } from "./follow-up/healing.ts";
@@ -92,9 +93,7 @@ export class RouteRun {
     this.facts.requests = { ...record.facts.requests };
     this.gaps.push(...earlier.gaps);
     this.facts.pairs = earlier.facts.pairs ?? [];
-    if (earlier.facts.objects) this.facts.objects = earlier.facts.objects;
-    if (earlier.facts.remarks) this.facts.remarks = earlier.facts.remarks;
-    if (earlier.facts.keyLife) this.facts.keyLife = earlier.facts.keyLife;
+    Object.assign(this.facts, joinedMeasures(earlier.facts, this.facts));
     for (const text of earlier.omitted) this.omitted.add(text);
   }
 
@@ -303,7 +302,7 @@ export class RouteRun {
     if (review.level === "note") findings.add(trial, review);
     const mayConfirm = !findings.hasEnoughLike(trial, review) || this.#failsGate(trial, review);
     const isNew = isWrong(review) && !this.#isSeen(trial, review) && mayConfirm;
-    if (isNew && (await this.#isCausedByAge(plan, { ...first, review }))) return this.#try(plan);
+    if (isNew && (await isCausedByAge(this.player, plan, { ...first, review }))) return this.#try(plan);
     if (!isNew && this.#isBesideFailure(trial, review)) first.play.end.isUnconfirmed = true;
     const second = isNew ? await this.confirm(plan, { ...first, review }) : null;
     if (second !== null && hasRecovered(second, review)) first.play.end.isExplained = true;
@@ -401,29 +400,5 @@ export class RouteRun {
       );
     this.trials.push(play.record());
     return { play, review: this.player.review(play) };
-  }
-
-  /** Whether the trial failed only because a timestamp was backdated. If so, that column is no longer backdated. */
-  async #isCausedByAge(plan: TrialPlan, wrong: Played): Promise<boolean> {
-    if (plan.kind !== "fault") return false;
-    const kept = await learnKeptTimes(this.setting, wrong, async () => {
-      const played = await this.player.play(plan, false);
-      return played && { ...played, review: await this.player.reviewInFull(played) };
-    });
-    if (kept === undefined) return false;
-    const sites = kept.sites.join(", ");
-    const reason = "because the service recovers rightly only if those values stay as they are";
-    this.omitted.add(`the trials of ${this.facts.route} did not age ${sites}, ${reason}`);
-    this.candidates.leaveOpen(
-      { situation: "lease", id: `an old ${sites}` },
-      `${sites} was not aged, because the service derives a value from it. Store that value in a column of its own`,
-    );
-    if (!kept.isProved)
-      this.candidates.leaveOpen(
-        { situation: this.player.situationOf(plan), id: `a retry with an old ${sites}` },
-        `a retry did harm only when ${sites} was aged. If the key of a call depends on that age, this is a defect. Store the key with the first request`,
-        { blocksPass: true },
-      );
-    return true;
   }
 }

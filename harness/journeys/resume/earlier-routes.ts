@@ -1,8 +1,8 @@
 /** Reuses the work that earlier runs have finished on the routes of one journey. */
 
-import { joinedLives } from "../../model/run/key-life.ts";
 import type { ConfirmedTrial } from "../../model/run/recipe.ts";
 import type { RouteGroup } from "../../model/run/route-group.ts";
+import { joinedMeasures } from "../../model/run/route-measures.ts";
 import type { EarlierRecord, EarlierRoute } from "../../model/run/saved-progress.ts";
 import type { JourneyContext } from "../journey-context.ts";
 import type { RouteRun } from "../play/route-run.ts";
@@ -40,7 +40,8 @@ export class EarlierRoutes {
     const kept = earlier.records.filter((one) => known.has(one) || alike.includes(one) || one.hasFailure);
     this.#adopted.set(run.name, new Set(kept));
     earlierWorkOn(run).groups = kept.map(({ group }) => group);
-    for (const { group } of alike.toReversed()) addFacts(run, group);
+    // Later phases need what earlier runs have measured, such as the lifetime of the key.
+    for (const { group } of alike.toReversed()) Object.assign(run.facts, joinedMeasures(group.facts, run.facts));
     if (alike.length === 0 || this.#reopened.has(run.name)) return;
     this.#markFinished(earlier, alike);
     const { brokenRules } = earlier.lessons;
@@ -132,12 +133,4 @@ export class EarlierRoutes {
       findings.addFailure({ plan, identity, situation, wrong, columns, isSlow: false, stillFails });
     }
   }
-}
-
-/** Copies what earlier runs have measured about a route, such as the lifetime of its key. Later phases need it. */
-function addFacts({ facts }: RouteRun, { facts: { keyLife, identity, objects, source } }: RouteGroup): void {
-  if (keyLife) facts.keyLife = joinedLives(keyLife, facts.keyLife);
-  if (identity) facts.identity ??= identity;
-  if (objects) facts.objects ??= objects;
-  if (source) facts.source ??= source;
 }

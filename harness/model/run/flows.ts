@@ -56,8 +56,8 @@ export interface FlowEnd {
 }
 
 /**
- * Describes the defect that interleaving two customers' requests has shown. Returns undefined if there is none. The
- * text says "clients", because both flows may be those of one user.
+ * Says what went wrong when the requests of two flows were interleaved, or returns undefined if nothing did.
+ * It says "clients", because one user may have sent both flows.
  */
 export function breachOfFlows({ booked, doubled, refusedLaterBy, early }: FlowEnd): string | undefined {
   if (refusedLaterBy !== undefined) return undefined;

@@ -1,9 +1,8 @@
 /** Builds the record of one route that is written to the history file. */
 
-import { joinedLives } from "../../../model/run/key-life.ts";
 import { routeLine, siteOf } from "../../../model/run/outbound.ts";
 import type { RouteGroup, RouteTrial } from "../../../model/run/route-group.ts";
-import { joinedIdentities } from "../../../model/run/route-identity.ts";
+import { joinedMeasures } from "../../../model/run/route-measures.ts";
 import type { CellGap } from "../../../model/run/scorecard.ts";
 import { redacted } from "../../../model/target/secrets.ts";
 import { refusalNotes } from "../../../service/run-context.ts";
@@ -150,16 +149,12 @@ function unplayedGaps(
 
 /** Adds what another environment has recorded about the same route. */
 export function joinedRecords(own: RouteGroup, other: RouteGroup): RouteGroup {
-  const remarks = [...new Set([other, own].flatMap(({ facts }) => facts.remarks ?? []))];
-  const identity = joinedIdentities(other.facts.identity, own.facts.identity);
   return {
     ...own,
     members: [...new Set([...own.members, ...other.members])],
     facts: {
       ...own.facts,
-      keyLife: joinedLives(other.facts.keyLife, own.facts.keyLife),
-      ...(remarks.length > 0 && { remarks }),
-      ...(identity && { identity }),
+      ...joinedMeasures(other.facts, own.facts),
       onceBy: { ...other.facts.onceBy, ...own.facts.onceBy },
       requests: { ...other.facts.requests, ...own.facts.requests },
       varyingWith: { ...other.facts.varyingWith, ...own.facts.varyingWith },
