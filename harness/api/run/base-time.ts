@@ -30,9 +30,12 @@ export class BaseTime {
   /** `failed` has the failed scenarios and routes. Without one, the branch needs its time more than the base does. */
   neededMs(failed: Iterable<string>): number {
     const ofScenarios = [...failed].map((id) => this.#scenarioMs.get(id) ?? 0);
-    if (ofScenarios.length === 0) return 0;
-    const ofBaselines = this.#baselinesMs.toSorted((one, other) => other - one).slice(0, ofScenarios.length + 1);
-    return MARGIN * [...ofScenarios, ...ofBaselines].reduce((sum, ms) => sum + ms, this.#setupMs + this.#trialsMs);
+    return ofScenarios.length === 0 ? 0 : this.#timeFor(ofScenarios);
+  }
+
+  /** The time for one route. A question or an outdated snapshot starts the base too, but shows only after the trials. */
+  get leastMs(): number {
+    return this.#timeFor([CONTROL_MS]);
   }
 
   beginPhase(title: string): void {
@@ -51,5 +54,11 @@ export class BaseTime {
     if (this.#phase === "start") this.beginPhase("scenarios");
     if (event.state === "started") this.#startedMs.set(event.id, this.#now());
     else this.#scenarioMs.set(event.id, this.#now() - (this.#startedMs.get(event.id) ?? this.#now()));
+  }
+
+  /** `ofScenarios` has a time for each scenario or route that the base plays. */
+  #timeFor(ofScenarios: readonly number[]): number {
+    const ofBaselines = this.#baselinesMs.toSorted((one, other) => other - one).slice(0, ofScenarios.length + 1);
+    return MARGIN * [...ofScenarios, ...ofBaselines].reduce((sum, ms) => sum + ms, this.#setupMs + this.#trialsMs);
   }
 }

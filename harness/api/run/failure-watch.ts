@@ -96,6 +96,10 @@ export class FailureWatch implements RunWatch {
     return this.#choices.hasBase ? this.#baseTime.neededMs(this.#failed) : 0;
   }
 
+  get possibleBaseMs(): number {
+    return this.#choices.hasBase && this.#failed.size === 0 ? this.#baseTime.leastMs : 0;
+  }
+
   beginPhase(title: string): void {
     this.#baseTime.beginPhase(title);
   }

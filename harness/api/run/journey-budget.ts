@@ -13,6 +13,7 @@ import type { RunOptions } from "./run-options.ts";
 import type { RunWatch } from "./run-watch.ts";
 
 const RECORDING = "recording";
+const BASELINES = "baselines";
 
 /** Calls `play` once Toxiproxy is ready. The signal of its stage aborts when the time is over, or after an error. */
 export async function withinBudget(
@@ -35,7 +36,7 @@ export async function withinBudget(
 }
 
 /** Counts the finished routes where `progress` can show them. Only `--verbose` names the phases of the trials. */
-function beginProgress(progress: Progress, watch?: RunWatch): Pick<RouteWatch, "tell" | "countWith"> {
+export function beginProgress(progress: Progress, watch?: RunWatch): Pick<RouteWatch, "tell" | "countWith"> {
   if (progress.cells === undefined) {
     const { title } = JOURNEY;
     progress.phase?.("scenarios");
@@ -54,10 +55,12 @@ function beginProgress(progress: Progress, watch?: RunWatch): Pick<RouteWatch, "
       if (phase !== undefined) progress.phase?.(phase);
       if (phase !== undefined) watch?.beginPhase?.(phase);
       const { leftMs = 0, ...counts } = count();
-      const cells = { ...counts, leftMs: leftMs && leftMs + (watch?.baseMs ?? 0) };
+      const { baseMs = 0, possibleBaseMs = 0 } = watch ?? {};
+      const cells = { ...counts, leftMs: leftMs && leftMs + baseMs, possibleBaseMs };
       const isShown = phase === undefined || phase === RECORDING || isVerbose();
+      const inShort = phase === BASELINES ? "finding the requests that write" : "playing trials";
       if (cells.routes.all > 0) progress.cells?.(cells, isShown ? text : "");
-      else progress.step(isShown ? text : "finding the requests that write");
+      else progress.step(isShown ? text : inShort);
     },
     countWith(given) {
       count = given;

@@ -7,6 +7,8 @@ export interface RunWatch extends ScenarioWatch {
   routesOf(scenario: string): Pick<RouteWatch, "fail" | "isUnknown" | "hasNewFailure">;
   /** The time that the merge base will need after the trials. */
   readonly baseMs?: number;
+  /** The time that the merge base may need, as long as no failure has made its start certain. */
+  readonly possibleBaseMs?: number;
   /** Called when a phase of a journey begins, such as its recording. */
   beginPhase?(title: string): void;
 }

@@ -133,10 +133,19 @@ function shareOf({ done, left }: CellCount): number {
 
 /** Shows progress as the share of finished cells. Routes are tested in turns, so most of them finish late. */
 function cellsText(count: CellCount, text: string): string {
-  const { routes, leftMs = 0 } = count;
+  const { routes } = count;
   const finished = routes.done > 0 ? `, ${routes.done} of ${counted(routes.all, "route")} finished` : "";
-  const time = leftMs < 90_000 ? `${10 * Math.ceil(leftMs / 10_000)} s` : `${Math.round(leftMs / 60_000)} min`;
-  return `${Math.floor(100 * shareOf(count))} % done${finished}${leftMs > 0 ? `, about ${time} left` : ""}${text && `: ${text}`}`;
+  return `${Math.floor(100 * shareOf(count))} % done${finished}${timeLeftText(count)}${text && `: ${text}`}`;
+}
+
+function timeLeftText({ leftMs = 0, possibleBaseMs = 0 }: CellCount): string {
+  if (leftMs === 0) return "";
+  const [own, withBase] = [roundedTime(leftMs), roundedTime(leftMs + possibleBaseMs)];
+  return `, about ${own} left${withBase === own ? "" : `, or ${withBase} if the base must run`}`;
+}
+
+function roundedTime(ms: number): string {
+  return ms < 90_000 ? `${10 * Math.ceil(ms / 10_000)} s` : `${Math.round(ms / 60_000)} min`;
 }
 
 function barOf(share: number): string {

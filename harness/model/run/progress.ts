@@ -6,6 +6,8 @@ export interface CellCount {
   readonly routes: { readonly done: number; readonly all: number };
   /** An estimate of the remaining time. 0 or absent if there is none yet. */
   readonly leftMs?: number;
+  /** The time that the merge base adds if it has to run. 0 or absent if `leftMs` includes it, or there is no base. */
+  readonly possibleBaseMs?: number;
 }
 
 /** Receives the progress of a run, to show it to the user. */
