@@ -116,7 +116,7 @@ export async function runAndPrint(
         json,
         directory: resolve(options.reportDir),
         isNarrowed,
-        again: againCommandOf(whole),
+        again: againCommandOf(whole, choices),
         notice: [ofLimit, knownNotice(parts[0], whole)].filter(Boolean).join("\n"),
         open: options.open,
       });

@@ -52,7 +52,7 @@ test("a run that goes on after a kill, Ctrl-C, and a budget has the results of a
   for (const name of ["summary.json", "report.md", "report.html"])
     expect(await read(`latest/${name}`)).toContain("run target.yaml --resume");
   expect((await command(...NEXT, "--budget", "6s")).stdout).toMatch(
-    /To play the open trials.* run target.yaml --resume\n/,
+    /To play the open trials.* run target.yaml --resume --quick --seed 7\n/,
   );
   const last = await command(...NEXT);
 

@@ -136,6 +136,8 @@ export const reportSchema = z.strictObject({
     .optional()
     .describe("How many server errors and timeouts each explanation excused. Left out if there were none"),
   command: z.string(),
+  /** The options that chose the run's routes and scenarios. `command` lacks them. */
+  narrowedBy: z.string().optional(),
   /** The settings that `again` needs to repeat the run. Null if the history lacks them. */
   recipe: replaySettingsSchema.nullable(),
   race: race.nullable(),

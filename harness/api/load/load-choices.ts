@@ -7,7 +7,7 @@ import type { FaultId } from "../../load/fault-list.ts";
 import { LOAD_MS_MAX, type LoadPlan, type LoadStage, type Mix, type Shape, STAGES_MAX } from "../../load/load-plan.ts";
 import type { Pace } from "../../load/report/measurement.ts";
 import { loadThresholdOf } from "../../load/thresholds.ts";
-import { type EnvironmentChoices, environmentArguments } from "../run/backends.ts";
+import { accessArguments, type EnvironmentChoices } from "../run/backends.ts";
 import { SEED_MAX } from "../run/run-size.ts";
 import type { ShardChoices } from "../shards/begin-shard.ts";
 
@@ -195,7 +195,6 @@ export function argumentsOf(choices: LoadChoices, seed: number): readonly string
     ...(choices.baseline === undefined ? [] : ["--baseline", choices.baseline]),
     ...(choices.watch === false ? ["--no-watch"] : []),
     ...["--seed", String(seed)],
-    ...(choices.allowHost ?? []).flatMap((host) => ["--allow-host", host]),
-    ...environmentArguments(choices),
+    ...accessArguments(choices),
   ];
 }

@@ -42,10 +42,11 @@ export function withViolationsOfShards(
   return { ...report, recipe, command: report.command.replace(/ --shard \d+\/\d+$/, ""), invariants };
 }
 
-function replayCommand({ source }: NonNullable<Report["recipe"]>, directory: string): string {
+function replayCommand({ source, command }: NonNullable<Report["recipe"]>, directory: string): string {
   const report = shownPath(join(directory, "report.json"));
   const words = [...(source.kind === "direct" ? headerArguments(source) : []), report];
-  return [ownCommand("again"), ...words.map(shellWord)].join(" ");
+  const laterFlags = /report\.json'?( --.*)$/.exec(command)?.[1] ?? "";
+  return [ownCommand("again"), ...words.map(shellWord)].join(" ") + laterFlags;
 }
 
 function isSameOrder(one: NonNullable<ReportedViolation["order"]>, other: ReportedViolation["order"]): boolean {

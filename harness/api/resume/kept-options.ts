@@ -7,8 +7,9 @@ import { resolve } from "node:path";
 import { shellWord } from "../../core/shell-word.ts";
 import { shardText } from "../../model/run/shard.ts";
 import { ownCommand } from "../own-command.ts";
-import { environmentArguments } from "../run/backends.ts";
+import { accessArguments } from "../run/backends.ts";
 import type { EngineChoices } from "../run/engine-options.ts";
+import { flagWords } from "../run/flag-words.ts";
 import type { ShardChoices } from "../shards/begin-shard.ts";
 import type { TargetParts } from "../target/target-parts.ts";
 import { firstEntryIn } from "./last-run.ts";
@@ -17,15 +18,13 @@ export const REPORT_DIR = "reports/latest";
 
 export interface ResumeChoices extends EngineChoices, ShardChoices {
   readonly resume?: boolean | undefined;
-  readonly only?: readonly string[];
-  readonly except?: readonly string[];
-  readonly route?: string | readonly string[] | undefined;
-  /** A Git ref. Only the routes that have changed since the merge base are tested. */
-  readonly since?: string | undefined;
-  /** Like `since`, and a finding that the merge base has too does not count. */
-  readonly against?: string | undefined;
-  readonly known?: readonly string[];
-  readonly failOnLimits?: boolean;
+  readonly bail?: boolean;
+  /** How many processes share the routes of a journey. Default: as the cores and the memory allow. */
+  readonly workers?: number | undefined;
+  /**
+   * Whether to find the fewest steps that reproduce each failure. Default: true, unless `IDEMPROOF_NO_MINIMISE` is set.
+   */
+  readonly minimise?: boolean | undefined;
   readonly reportDir: string;
 }
 
@@ -47,6 +46,8 @@ export function withKeptOptions<Choices extends ResumeChoices>(parts: TargetPart
   const part = parts.find(({ target }) => target.file.journeys);
   const last = choices.resume && part ? firstEntryIn(resolve(choices.reportDir, part.folder ?? "")) : undefined;
   if (last === undefined || last.target.name !== part?.target.file.name) return choices;
+  // Another seed names another run, whose options must not narrow this one.
+  if (choices.seed !== undefined && choices.seed !== last.kept.seed) return choices;
   // With `--run-name`, the seed is derived from that name, so do not reuse the last run's seed.
   const kept = keptOf({ ...last.kept, ...(choices.runName !== undefined && { seed: undefined }) });
   return { ...choices, ...kept, ...keptOf(choices) };
@@ -63,7 +64,7 @@ export function keptOf(choices: { readonly [Name in keyof typeof KEPT]?: unknown
 
 /** Formats the options that `--resume` reuses from the last run, such as `--quick --seed 7`. */
 export function keptInWords(choices: ResumeChoices): string {
-  return NAMES.flatMap((name) => wordsOf(KEPT[name], choices[name])).join(" ");
+  return keptWords(choices).join(" ");
 }
 
 /** Returns the options that must be equal in the last run and the resumed run, keyed by flag. */
@@ -76,25 +77,30 @@ export function comparedOptions(choices: ResumeChoices): Readonly<Record<string,
   };
 }
 
-/** Builds the command that resumes a run. It lists only the options that `--resume` does not restore by itself. */
+/**
+ * Builds the command that continues a run, without its `--budget`. It also lists the options that `--resume` restores,
+ * because the saved progress may be missing, on another machine, or replaced by that of a later run.
+ */
 export function resumeCommand(path: string, choices: ResumeChoices, updatesSnapshots: boolean | undefined): string {
   const { reportDir, shard } = choices;
   return [
     ownCommand(),
     shellWord(path),
     "--resume",
-    ...wordsOf("--report-dir", resolve(reportDir) !== resolve(REPORT_DIR) && reportDir),
-    ...wordsOf("--shard", shard && shardText(shard)),
-    ...wordsOf("--run-name", choices.runName),
-    ...wordsOf("--known", choices.known),
-    ...wordsOf("--fail-on-limits", choices.failOnLimits),
-    ...wordsOf("--allow-host", choices.allowHost),
-    ...wordsOf("--update-routes", updatesSnapshots),
-    ...environmentArguments(choices).map(shellWord),
+    ...keptWords(choices),
+    ...flagWords("--report-dir", resolve(reportDir) !== resolve(REPORT_DIR) && reportDir),
+    ...flagWords("--shard", shard && shardText(shard)),
+    ...flagWords("--run-name", choices.runName),
+    ...flagWords("--known", choices.known),
+    ...flagWords("--fail-on-limits", choices.failOnLimits),
+    ...flagWords("--bail", choices.bail),
+    ...flagWords("--workers", choices.workers),
+    ...flagWords("--no-minimise", choices.minimise === false),
+    ...flagWords("--update-routes", updatesSnapshots),
+    ...accessArguments(choices).map(shellWord),
   ].join(" ");
 }
 
-function wordsOf(flag: string, value: boolean | number | string | readonly string[] = false): readonly string[] {
-  if (typeof value === "boolean") return value ? [flag] : [];
-  return [value].flat().flatMap((one) => [flag, shellWord(String(one))]);
+function keptWords(choices: ResumeChoices): readonly string[] {
+  return NAMES.flatMap((name) => flagWords(KEPT[name], choices[name]));
 }

@@ -17,7 +17,7 @@ export interface RunEntry {
   /** The name of the target, and its path as the user typed it. */
   readonly target: { readonly name: string; readonly path: string | undefined };
   /** The command-line options that `--resume` takes over from this run, such as `--quick` and `--seed`. */
-  readonly kept: object;
+  readonly kept: { readonly seed?: unknown };
   readonly salt: string;
   readonly inputs: RunInputs;
 }

@@ -2,6 +2,7 @@ import { appendFileSync, mkdirSync, readFileSync, rmSync, writeFileSync } from "
 import { dirname, join } from "node:path";
 import { afterEach, expect, test, vi } from "vitest";
 import { redirectWarnings } from "../../core/warning.ts";
+import { expectValidCommands } from "../../dev/testing/printed-commands.ts";
 import { temporaryFiles } from "../../dev/testing/temporary-files.ts";
 import type { RouteTrial } from "../../model/run/route-group.ts";
 import type { Milestone, RouteEntry } from "../../model/run/saved-progress.ts";
@@ -117,9 +118,28 @@ test("a resumed run keeps the options, and ignores what no service reads", async
   expect(await run()).toMatchObject({
     finished: ALL,
     said: "resuming the last run (--quick --seed 7): it keeps 3 trials",
-    command: expect.stringMatching(/target.yaml --resume --report-dir \S+out$/),
+    command: expect.stringMatching(/target.yaml --resume --quick --seed 7 --report-dir \S+out$/),
   });
   expect(readFileSync(join(root, PROGRESS), "utf8")).not.toContain("a-long-password");
+});
+
+test("the command that continues a run has its options, even if the run can save no progress", async () => {
+  const { run, root } = await project();
+  writeFileSync(join(root, "target.yaml"), TARGET.replace("cluster", "conda run cluster"));
+  const chosen = { quick: true, seed: 8, route: ["POST /o'clock"], against: "origin/main", only: ["race"] };
+  const { log, command } = await run({ resume: false, ...chosen, bail: true, workers: 2, minimise: false });
+  expect(log).toBeUndefined();
+  expect(await expectValidCommands(command ?? "")).toEqual([
+    ...["run", join(root, "target.yaml"), "--resume", "--quick", "--seed", "8", "--route", "POST /o'clock"],
+    ...["--against", "origin/main", "--only", "race", "--report-dir", join(root, "out")],
+    ...["--bail", "--workers", "2", "--no-minimise"],
+  ]);
+});
+
+test("the command of an earlier run takes no option from a later run", async () => {
+  const { run } = await project();
+  await run({ resume: false, seed: 8, route: "/pay" });
+  expect((await run({ quick: true, seed: 7 })).said).toMatch(/^starting anew \(--quick --seed 7\)/);
 });
 
 test("packages count as `start.install` leaves them", async () => {

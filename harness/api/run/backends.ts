@@ -39,6 +39,11 @@ export function environmentArguments({ database, toxiproxy, skipAddressCheck }: 
   ];
 }
 
+/** The arguments without which another command cannot start or reach the same service. */
+export function accessArguments(choices: EnvironmentChoices & { readonly allowHost?: readonly string[] }): string[] {
+  return [...(choices.allowHost ?? []).flatMap((host) => ["--allow-host", host]), ...environmentArguments(choices)];
+}
+
 function inWords(backend: Backend): string {
   if (backend.kind !== "url") return backend.kind;
   const url = new URL(backend.url);

@@ -11,14 +11,23 @@ import { shownPath } from "../reports/shown-path.ts";
 import { checkHosts } from "../target/hosts.ts";
 import type { TargetPart } from "../target/target-parts.ts";
 import { headerArguments, sourceArguments } from "../target/target-source.ts";
-import { backendsOf, type EnvironmentChoices, environmentArguments } from "./backends.ts";
+import { accessArguments, backendsOf, type EnvironmentChoices } from "./backends.ts";
+import { flagWords } from "./flag-words.ts";
 import type { RunOptions } from "./run-options.ts";
 import { type SizeOptions, sizeArguments } from "./run-size.ts";
 
 export interface EngineChoices extends SizeOptions, EnvironmentChoices {
   readonly timeoutMs?: number | undefined;
   readonly allowHost?: readonly string[];
+  readonly only?: readonly string[];
+  readonly except?: readonly string[];
+  readonly route?: string | readonly string[] | undefined;
+  /** A Git ref. Only the routes that have changed since the merge base are tested. */
+  readonly since?: string | undefined;
+  /** Like `since`, and a finding that the merge base has too does not count. */
   readonly against?: string | undefined;
+  readonly known?: readonly string[];
+  readonly failOnLimits?: boolean;
 }
 
 type Setting = Pick<RunOptions, "size" | "directory" | "signal" | "progress">;
@@ -33,12 +42,6 @@ export function engineOptionsOf(
   { size, directory, signal, progress }: Setting,
 ): RunOptions {
   checkHosts(target.file, choices.allowHost ?? []);
-  const words = [
-    ...(source === null ? [NO_FILE] : sourceArguments(source)),
-    ...sizeArguments(choices),
-    ...environmentArguments(choices),
-    ...(choices.against === undefined ? [] : ["--against", choices.against]),
-  ];
   const options: RunOptions = {
     size,
     directory,
@@ -47,18 +50,42 @@ export function engineOptionsOf(
     version,
     timeoutMs: choices.timeoutMs ?? TIMEOUT_MS,
     backends: backendsOf(choices),
-    command: [ownCommand(), ...words.map(shellWord)].join(" "),
+    command: commandOf(source, choices),
+    narrowedBy: narrowingWords(choices).join(" "),
   };
-  return source === null ? options : { ...options, recipe: replaySettingsOf(target, source, options) };
+  return source === null ? options : { ...options, recipe: replaySettingsOf(target, source, choices, options) };
+}
+
+/** Leaves out the seed and the choice of trials, because the command for one failure adds its own. */
+function commandOf(source: Source | null, choices: EngineChoices): string {
+  const ofTarget = source === null ? [NO_FILE] : sourceArguments(source);
+  return [
+    ownCommand(),
+    ...[...ofTarget, ...sizeArguments(choices), ...accessArguments(choices)].map(shellWord),
+    ...flagWords("--timeout", choices.timeoutMs !== TIMEOUT_MS && choices.timeoutMs),
+    ...flagWords("--known", choices.known),
+    ...flagWords("--fail-on-limits", choices.failOnLimits),
+    ...flagWords("--against", choices.against),
+  ].join(" ");
+}
+
+function narrowingWords({ since, route, only, except }: EngineChoices): readonly string[] {
+  return [
+    ...flagWords("--since", since),
+    ...flagWords("--route", route),
+    ...flagWords("--only", only),
+    ...flagWords("--except", except),
+  ];
 }
 
 function replaySettingsOf(
   target: DescribedTarget,
   source: Source,
+  choices: EngineChoices,
   { size, timeoutMs, directory }: RunOptions,
 ): ReplaySettings {
   const report = shownPath(join(directory, "report.json"));
-  const words = [...(source.kind === "direct" ? headerArguments(source) : []), report];
+  const words = [...(source.kind === "direct" ? headerArguments(source) : []), report, ...accessArguments(choices)];
   const { seed, rounds, samples, concurrency, takesTurns, inFlightMax, share, crowdMax } = size;
   return {
     source,

@@ -13,6 +13,8 @@ export interface RunOptions extends FitOptions, Pick<RepeatOptions, "knowsFailur
   readonly version: string;
   /** The command line that repeats the run. */
   readonly command: string;
+  /** The options that chose its routes and scenarios, such as `--only race`. `command` lacks them. */
+  readonly narrowedBy?: string;
   readonly shard?: ShardStart | undefined;
   /** Notes to store in the history and show in the report. */
   readonly notes?: readonly string[];

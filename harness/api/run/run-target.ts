@@ -52,13 +52,6 @@ const CERTAIN_AT_THE_END = "--bail did not shorten this run, because no failure 
 export interface RunChoices extends ResumeChoices {
   /** Measured from the start of the process. Each command and each API call has its own process. */
   readonly budgetMs?: number | undefined;
-  readonly bail?: boolean;
-  /** How many processes share the routes of a journey. Default: as the cores and the memory allow. */
-  readonly workers?: number | undefined;
-  /**
-   * Whether to find the fewest steps that reproduce each failure. Default: true, unless `IDEMPROOF_NO_MINIMISE` is set.
-   */
-  readonly minimise?: boolean | undefined;
   /** The service that `init --run` has already started. */
   readonly started?: StartedService | undefined;
 }

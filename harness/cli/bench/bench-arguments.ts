@@ -1,7 +1,7 @@
 /** The options of `idemproof bench`: how the command line describes them, and the arguments that repeat a bench. */
 
 import { type Command, InvalidArgumentError, Option } from "commander";
-import { type EnvironmentChoices, environmentArguments } from "../../api/run/backends.ts";
+import { accessArguments, type EnvironmentChoices } from "../../api/run/backends.ts";
 import { SEED_MAX } from "../../api/run/run-size.ts";
 import { collect, several } from "../../api/terminal/repeatable-options.ts";
 import type { Volume } from "../../load/bench/report/storage-report.ts";
@@ -140,7 +140,6 @@ export function argumentsAgain(words: readonly string[], options: BenchArguments
     ...threshold.flatMap((text) => ["--threshold", text]),
     ...(options.timeout === TIMEOUT_MS ? [] : ["--timeout", String(options.timeout)]),
     ...(options.lateness === undefined ? [] : ["--lateness", String(options.lateness)]),
-    ...(options.allowHost ?? []).flatMap((host) => ["--allow-host", host]),
-    ...environmentArguments(options),
+    ...accessArguments(options),
   ];
 }

@@ -4,8 +4,11 @@ import { join, sep } from "node:path";
 import { failingCauses } from "../../api/failures/failing-causes.ts";
 import { ownCommand } from "../../api/own-command.ts";
 import { packageRoot } from "../../api/package.ts";
+import { accessArguments } from "../../api/run/backends.ts";
+import type { EngineChoices } from "../../api/run/engine-options.ts";
 import type { WholeRun } from "../../api/run/whole-run.ts";
 import type { TargetPart } from "../../api/target/target-parts.ts";
+import { shellWord } from "../../core/shell-word.ts";
 import { acceptCommandOf } from "../../report/numbered.ts";
 
 /**
@@ -28,7 +31,8 @@ export function knownNotice({ source, target }: TargetPart, { parts, report }: W
 }
 
 /** The `again` command, if a journey has a new failure. Failures of operations each show their own. */
-export function againCommandOf({ report }: WholeRun): string | undefined {
+export function againCommandOf({ report }: WholeRun, choices: EngineChoices): string | undefined {
   const isKept = report.recipe !== null && failingCauses(report).some(({ lead, target }) => lead.route && target);
-  return isKept && !report.shard ? ownCommand("again") : undefined;
+  const words = [ownCommand("again"), ...accessArguments(choices).map(shellWord)];
+  return isKept && !report.shard ? words.join(" ") : undefined;
 }

@@ -45,6 +45,8 @@ export interface RunFacts {
   readonly target: string;
   /** The command line that repeats this run. */
   readonly command: string;
+  /** The options that chose its routes and scenarios, such as `--only race`. `command` lacks them. */
+  readonly narrowedBy?: string;
   /** The settings that `again` needs. Absent if the run was not started from the command line. */
   readonly recipe?: ReplaySettings;
   /** Set only if the run used `--shard`. */

@@ -24,6 +24,7 @@ export interface FactsOptions {
   readonly seed: number;
   readonly version: string;
   readonly command: string;
+  readonly narrowedBy?: string;
   readonly recipe?: ReplaySettings;
   readonly shard?: ShardStart | undefined;
   readonly explores?: true;
@@ -44,6 +45,7 @@ export function runFactsOf(stage: Stage, options: FactsOptions): RunFacts {
     version: options.version,
     target: file.name,
     command: options.command,
+    ...(options.narrowedBy && { narrowedBy: options.narrowedBy }),
     ...(options.recipe && { recipe: options.recipe }),
     ...(options.shard && { shard: options.shard }),
     ...(options.resumption?.command && { resume: options.resumption.command }),

@@ -1,5 +1,6 @@
 /** One violation as the report lists it, with the attempts that prove it. */
 
+import { commandAgain } from "../../../model/run/command-again.ts";
 import { isKeyCheck } from "../../../model/run/contract-checks.ts";
 import type { History, Recorded } from "../../../model/run/history.ts";
 import { isUnderLoad } from "../../../model/run/shed-load.ts";
@@ -98,8 +99,9 @@ function adviceOf({
  * Returns the command that reruns the scenario. A benchmark's command needs no additions, because it has one scenario
  * and contains the seed.
  */
-function repeatOf({ run: { command, seed }, scenario, related }: History): string {
-  if (related?.some(({ hasRandomTrials }) => hasRandomTrials)) return `${command} --seed ${seed}`;
+function repeatOf({ run, scenario, related }: History): string {
+  if (related?.some(({ hasRandomTrials }) => hasRandomTrials)) return commandAgain(run);
+  const { command, seed } = run;
   return isUnderLoad(scenario) ? command : `${command} --seed ${seed} --only ${scenario.id}`;
 }
 

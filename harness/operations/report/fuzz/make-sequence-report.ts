@@ -1,6 +1,7 @@
 /** Adds `fuzz` results to a report: the size of the search, and the generated sequence behind each violation. */
 
 import type { Judgement } from "../../../model/judging/judgement.ts";
+import { commandAgain } from "../../../model/run/command-again.ts";
 import type { Report, ReportedViolation } from "../../../report/report.ts";
 import { searchedIn, sequencesBehind, sequencesIn, sequencesText } from "../../judge/search.ts";
 import { sequenceWords } from "./sequence-words.ts";
@@ -30,7 +31,7 @@ export function withSequence(violation: ReportedViolation, { scenarios: batches 
   const again = { times: repeats.length, failed: repeats.filter(({ result }) => result === "fail").length };
   return {
     ...violation,
-    repeat: `${history.run.command} --seed ${history.run.seed}`,
+    repeat: commandAgain(history.run),
     sequence: {
       steps: sequenceWords(sequence, history.run.callers),
       batch: [...sequencesIn(history)],

@@ -1,6 +1,7 @@
 /** Which run this report is about, and the command that repeats it. */
 
 import type { VNode } from "preact";
+import { commandAgain } from "../../../model/run/command-again.ts";
 import { hasContract } from "../../parts/report-parts.ts";
 import type { Report } from "../../report.ts";
 import { Facts, type NamedFacts } from "./lists.tsx";
@@ -12,7 +13,7 @@ export function RunFooter({ report }: { report: Report }): VNode {
     Run: `${startedAt}, ${(durationMs / 1000).toFixed(1)} s, ${attempts} requests, seed ${seed}`,
     Contract: hasContract(report) && contract,
   };
-  return <Footer facts={facts} command={command && `${command} --seed ${seed}`} version={version} />;
+  return <Footer facts={facts} command={command && commandAgain(report)} version={version} />;
 }
 
 export function Footer({ facts, command, version }: { facts: NamedFacts; command: string; version: string }): VNode {
