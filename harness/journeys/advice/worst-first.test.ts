@@ -152,6 +152,14 @@ test("a run with 60 failures shortens a long trace, and shows each failed route 
   expect(brief).toMatch(/\[60]\nquestion: A log\? +\[61]\n {2}if so: x\n\n.*FAIL .* 60 failures, 1 question;/s);
 });
 
+test("a question about a failed route points to its failure", () => {
+  const report = reportOfRoutes(lostUpdates(1));
+  const briefWith = (name: string) =>
+    briefReport({ ...report, weakEvidence: [{ name, harms: ["lost"], message: "May it?", choices: [] }] }, PLAIN);
+  expect(briefWith("POST /r0")).toContain("note: question 2 may follow from failure 1, so repair that first");
+  expect(briefWith("POST /other")).not.toContain("may follow");
+});
+
 test("a long trace shows about 30 steps around the harm, and the page has all", () => {
   const route = lostUpdate("POST /sales", 7, 40);
   const noise = Array.from({ length: 60 }, (_, index): StatementSketch => [0, `select c${index} from wallets_news`]);

@@ -49,7 +49,7 @@ export function recoveryText({ recovery, recoveryMs }: Disruption): string {
 /** The notes that do not limit the result. The last one says what this kind of load never tests. */
 export function detailsOf({ load, details = [] }: LoadReport): readonly string[] {
   const untested = load.isOfJourneys
-    ? "a load sends no races between routes and no other payload under a used key, and looks for no untested routes"
+    ? "a load sends no races between routes, and looks for no untested routes"
     : "a load does not test each route in each situation";
   return [...details, `${untested}: \`idemproof run\` does`];
 }

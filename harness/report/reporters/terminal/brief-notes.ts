@@ -53,13 +53,13 @@ export function briefNotes(
     SHOWN_MAX.notes,
     "note",
   );
-  const crosses = findings.flatMap((one) => crossLines(report, one)).slice(0, SHOWN_MAX.notes);
+  const followers = findings.flatMap((one) => [...crossLines(report, one), ...followerLines(findings, one)]);
   const obstacles = openLines(report, result, options).filter((one) => !(hasQuestions && ASKS.test(one)));
   const open = [...undecided, ...few(obstacles, SHOWN_MAX.reasons, "reason")];
   const gaps = [...untested, ...few(gapLines(report, options), SHOWN_MAX.reasons, "reason")];
   return [
     [...crashes, ...linesOf(few(warnings, SHOWN_MAX.warnings, "warning")).map(colors.yellow)],
-    linesOf([...watchedLines(report), ...crosses, ...notes]),
+    linesOf([...watchedLines(report), ...followers.slice(0, SHOWN_MAX.notes), ...notes]),
     list("Undecided", open),
     list("Not tested", [...(result === "fail" ? [] : gaps), ...blindLines(report, result)]),
   ];
@@ -81,6 +81,16 @@ function crossLines(report: Report, finding: NumberedFinding): Lines {
   return [
     `note: failure ${finding.number} probably also causes the cross of ${lead.operation} under "${titles.join('", "')}"${ofLease}`,
   ];
+}
+
+/** A doubt about a failed route, such as a changed field of its response, often ends with the repair. */
+function followerLines(findings: readonly NumberedFinding[], finding: NumberedFinding): Lines {
+  if (!("question" in finding) || finding.question.repeat || finding.question.incomplete) return [];
+  const { name } = finding.question;
+  const cause = findings.find((one) => "failure" in one && one.failure.lead.operation === name);
+  return cause
+    ? [`note: question ${finding.number} may follow from failure ${cause.number}, so repair that first`]
+    : [];
 }
 
 function remarksOfKind(report: Report, kind: Remark["kind"]): readonly Remark[] {
