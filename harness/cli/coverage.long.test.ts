@@ -1,4 +1,4 @@
-/** Tests each cell of the table in docs/reference/limits.md. A row or a column without a case here fails. */
+/** Tests each cell of the table in docs/reference/operations.md. A row or a column without a case here fails. */
 import { mkdtemp, readFile, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -122,7 +122,7 @@ const FLAGS: Readonly<Record<string, string>> = {
   load: "--seed 7 --rate 5 --duration 5 --timeout 30s --lateness 60s",
 };
 
-const page = await readFile(join("docs", "reference", "limits.md"), "utf8");
+const page = await readFile(join("docs", "reference", "operations.md"), "utf8");
 const section = page.split(/^#+ /m).find((text) => text.startsWith("What each command finds")) ?? "";
 const [head = [], , ...rows] = (section.match(/^\|.*/gm) ?? []).map((line) => line.split(/ *\| */).slice(1, -1));
 const commands = head.slice(1).map((cell) => /\w+/.exec(cell)?.[0] ?? "");
