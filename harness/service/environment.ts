@@ -255,6 +255,7 @@ async function startTarget(
   const restarts: Restart[] = [];
   const controls = controlsOver(replicas, servers, start.redeploy?.env ?? null, paused, skewed, restarts);
   const namesOfReplicas = replicas.map((replica) => replica.names);
+  lineHook?.unmockedCalls.exempt([...namesOfReplicas, ...routed.map((one) => one.names)]);
   const commands = new Commands(reaper, { ...shared, start }, namesOfReplicas);
   const running = () =>
     [...replicas.filter((_, number) => !paused.has(number)), ...baseline]

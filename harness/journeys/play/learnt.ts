@@ -38,6 +38,8 @@ export class Learnt {
    * through the same database proxy.
    */
   hasUnknownWorker = false;
+  /** True if the request or its job calls an HTTP server that is no mock, so that no trial can make that call fail. */
+  callsWithoutMock = false;
   /** Set once an experiment has shown that the request is a batch. */
   itemWork: ItemWork | undefined;
 }

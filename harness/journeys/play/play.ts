@@ -184,7 +184,8 @@ export class Play {
     await target.waits.untilUp();
     const members = names.map((name) => this.memberOf(name));
     const built = members.map((member, at) => {
-      const one = this.trial.build(member, (replica + (isOneReplica ? 0 : at)) % this.replicas);
+      const isPinned = target.origin.pinnedRoutes.has(requests.named(member.name).route);
+      const one = this.trial.build(member, isPinned ? 0 : (replica + (isOneReplica ? 0 : at)) % this.replicas);
       const [{ attempt, job }, tookMs] = [requests.named(member.name), controlRuns.baselineMsOf(member.name)];
       const abortAfterMs = GIVES_UP.ms + GIVES_UP.times * tookMs + delayMs + 2 * this.rivalPatienceMs;
       const abort = hangsUp ? { abortAfterMs: 0, abortSince: hangsUp } : { abortAfterMs };

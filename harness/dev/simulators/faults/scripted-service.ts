@@ -63,7 +63,7 @@ export function scriptedService(serve: Serve) {
     restarts: { all: gate.asking },
     aliases: { toService: Object, fromService: Object },
     signIns: { renewFor: nothing, toService: Object, fromService: Object },
-    origin: { first: {}, lastLateSteps: new Map(), lateQuietMs: new Map() },
+    origin: { first: {}, lastLateSteps: new Map(), lateQuietMs: new Map(), pinnedRoutes: new Set() },
     noise: { outwaited: new Map(), doubts: { note: () => false }, guesses: { between: () => [] } },
     state: {
       checkpoint,

@@ -1,10 +1,13 @@
 /**
- * Finds writes of a route that bypass Idemproof's database proxies. It looks only at baseline runs, and not at the
- * recording, because the user's test may itself write directly to the database.
+ * Finds writes and calls of a route that bypass Idemproof's database proxies and mocks. It looks only at baseline runs,
+ * and not at the recording, because the user's test may itself write directly to the database.
  */
 
+import { setTimeout as sleep } from "node:timers/promises";
 import { onceFor } from "../../../core/once-for.ts";
+import { sendOnce } from "../../../http/burst/send-once.ts";
 import { baseNameOf, isInRedis } from "../../../model/run/writes.ts";
+import { isSecretHeader } from "../../../model/text/secret-names.ts";
 import type { RunningTarget } from "../../../service/running-target.ts";
 import { UNKNOWN_CATALOGUE } from "../../../service/store-proxy/catalogue.ts";
 import type { UnseenWrite } from "../learnt.ts";
@@ -17,6 +20,14 @@ export interface Reading {
   readonly at: number;
   readonly checkpoint: Checkpoint;
 }
+
+/** How many HTTP calls of a play reached neither a mock nor a replica, and for how long they were counted. */
+interface Unmocked {
+  readonly count: number;
+  readonly ms: number;
+}
+
+const NO_ROUTE_TIMEOUT_MS = 2_000;
 
 /** Each database's catalogue of views and triggers. The result is empty if the database user may not read it. */
 const cataloguesOf = onceFor(({ locks }: RestorableTarget) => locks.catalogues().catch(() => new Map<string, never>()));
@@ -66,6 +77,26 @@ export async function confirmedWrites(
   const inOne = [...first, ...second].filter((one) => !isIn(inBoth, one));
   if (inOne.length === 0) return inBoth;
   return [...inBoth, ...(await thirdPlay()).filter((one) => isIn(inOne, one))];
+}
+
+/**
+ * Whether the route's own work calls a server that is no mock. A request to an unknown path shows the other calls: those
+ * of a proxy in front of the service's workers, of telemetry, and of timers.
+ */
+export async function callsWithoutMock(setting: PlaySetting, plays: readonly Unmocked[]): Promise<boolean> {
+  const { service, target, requests } = setting;
+  const [least, [url]] = [Math.min(...plays.map(({ count }) => count)), service.running.urls];
+  if (least === 0 || url === undefined) return false;
+  const { request } = requests.main;
+  const path = request.path.replace(/\/?(\?.*)?$/, "/no/such/route");
+  const headers = Object.fromEntries(Object.entries(request.headers).filter(([name]) => isSecretHeader(name)));
+  const options = { timeoutMs: NO_ROUTE_TIMEOUT_MS, signal: service.signal };
+  using calls = service.running.lineHook?.unmockedCalls.watch();
+  await target.gate.asking(() => sendOnce(url, { method: "GET", path, headers, body: "" }, options));
+  // Wait as long as all plays together, so that a timer which fired in each of them fires again.
+  const ms = plays.reduce((sum, one) => sum + one.ms, 0);
+  await sleep(ms, undefined, { signal: service.signal });
+  return (calls?.count() ?? 0) < least;
 }
 
 export function unseenInWords({ store, place }: UnseenWrite): string {

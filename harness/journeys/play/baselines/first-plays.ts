@@ -12,8 +12,9 @@ import { POLL_MS_MAX } from "../background/polls.ts";
 import { isSamePoint } from "../gate/point-names.ts";
 import type { RouteSetting } from "../route-setting.ts";
 import { QUIET_MS } from "../service/waits.ts";
-import { confirmedWrites, type Reading, sharesOneProxy, unseenWritesIn } from "./blind-spots.ts";
+import { callsWithoutMock, confirmedWrites, type Reading, sharesOneProxy, unseenWritesIn } from "./blind-spots.ts";
 import { learnDoubledCalls } from "./doubled-calls.ts";
+import { dependsOnMockAddress } from "./mock-address.ts";
 import { isSlight } from "./noise.ts";
 import { changesInWords, likelyCause, refusalInWords } from "./play-difference.ts";
 
@@ -105,9 +106,11 @@ export async function playFirst(setting: RouteSetting, { ends, lateMs, steps }: 
   learnt.replicas = service.running.urls.length;
   // Use one replica if the request fails on the second, as when the login session is in the memory of the first.
   if (learnt.replicas > 1 && !(await controlRuns.passes({}, 1))) learnt.replicas = 1;
+  if (await dependsOnMockAddress(setting, first.play, second.play)) target.origin.pinnedRoutes.add(requests.main.route);
   learnt.hasUnknownWorker = first.isPolled && learnt.replicas > 1 && sharesOneProxy(service.running);
   const thirdPlay = async () => (await playUntil(setting, [requests.main.name], changes, lateMs)).unseen;
   learnt.unseenWrites = await confirmedWrites(first.unseen, second.unseen, thirdPlay);
+  learnt.callsWithoutMock = await callsWithoutMock(setting, [first.unmocked, second.unmocked]);
   return { result: "equal", isWhole };
 }
 
@@ -125,6 +128,7 @@ async function playUntil(
     skipsIds,
   });
   using _ = isTraced ? PlayLines.of(setting.service)?.during(play.trial.marker) : undefined;
+  using calls = setting.service.running.lineHook?.unmockedCalls.watch();
   const readings: Reading[] = [{ at: beganAt, checkpoint: play.base }];
   play.onLook = (at, checkpoint) => readings.push({ at, checkpoint });
   for (const member of sequence) await play.send([member], 0);
@@ -158,7 +162,9 @@ async function playUntil(
   const isPolled = gate.job.worker !== undefined;
   const [timeline, points] = [[...gate.timeline], [...gate.observed]];
   play.onLook = undefined;
-  return { play, atOnce, isPolled, unobservedMs, timeline, points, unseen: await unseenWritesIn(setting, readings) };
+  const unmocked = { count: calls?.count() ?? 0, ms: Date.now() - play.base.atMs };
+  const unseen = await unseenWritesIn(setting, readings);
+  return { play, atOnce, isPolled, unobservedMs, timeline, points, unmocked, unseen };
 }
 
 type FirstPlay = Awaited<ReturnType<typeof playUntil>>;

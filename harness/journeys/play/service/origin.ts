@@ -15,6 +15,8 @@ export class Origin {
   readonly lastLateSteps = new Map<string, string>();
   /** For each route of such a request: how long the service must be idle before that work counts as finished. */
   readonly lateQuietMs = new Map<string, number>();
+  /** The routes whose keys depend on the address of a mock. Only the first replica gets their requests, in any play. */
+  readonly pinnedRoutes = new Set<string>();
   /** The first extension of a deadline in each column, in seconds. */
   readonly deadlineSteps = new Map<string, number>();
   /** Set if a poll missed a job when fired early, and found it later in real time. Polls then never fire early. */

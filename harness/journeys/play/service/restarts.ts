@@ -1,5 +1,6 @@
 /** Kills and restarts the replicas and workers of the service. */
 import { settleAll } from "../../../core/settle-all.ts";
+import type { Variables } from "../../../model/run/controls.ts";
 import type { UserRights } from "../../../service/stores/user-rights.ts";
 import { until } from "../../../service/until.ts";
 import type { Checkpoint } from "../state/checkpoint.ts";
@@ -28,15 +29,18 @@ export class Restarts {
     this.#target = target;
   }
 
-  /** Restarts the workers and the last replica. The first one may hold sessions, so it restarts only with `mayBeFirst`. */
-  async spare(mayBeFirst: boolean): Promise<void> {
+  /**
+   * Restarts the workers and the last replica, which gets `env` until its next restart. The first replica may hold
+   * sessions, so it restarts only with `mayBeFirst`.
+   */
+  async spare(mayBeFirst: boolean, env?: Variables): Promise<void> {
     const { urls, controls, workers } = this.#target.service.running;
     const replicas = urls.length > 1 || mayBeFirst ? [urls.length - 1] : [];
     const names = workers?.all.map(({ name }) => name) ?? [];
     await this.#starting(async () => {
       await settleAll([...replicas.map((one) => controls.kill?.(one)), ...names.map((name) => workers?.kill(name))]);
       if (replicas.includes(0)) this.#target.signIns.noteRestart();
-      for (const replica of replicas) await controls.restart?.(replica);
+      for (const replica of replicas) await controls.restart?.(replica, env);
       await settleAll(names.map((name) => workers?.untilBack(name)));
     });
     await this.#target.waits.settle(QUIET_MS);

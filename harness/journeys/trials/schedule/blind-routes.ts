@@ -1,6 +1,6 @@
 /**
- * Keeps a scorecard cell from passing if its trials depend on statements that Idemproof could not see, or could not
- * attribute to a process.
+ * Keeps a scorecard cell from passing if its trials depend on statements or calls that Idemproof could not see, or
+ * could not attribute to a process.
  */
 
 import type { CellGap } from "../../../model/run/scorecard.ts";
@@ -15,6 +15,22 @@ const UNKNOWN_WORKER: CellGap = {
     "all processes share one address of the store, so a kill may miss the job. Pass the address in `start.env` or `start.files`",
 };
 
+const UNMOCKED_CALL: CellGap = {
+  situation: "errors",
+  kind: "limit",
+  candidate: "an error in a call that reaches no mock",
+  reason:
+    "it calls an HTTP server that is no mock, so that call never failed. Add a mock to `dependencies`, and pass its address in `start.env`",
+};
+
+const ONE_REPLICA: CellGap = {
+  situation: "at-once",
+  kind: "limit",
+  candidate: "duplicates on two replicas",
+  reason:
+    "its key depends on the address of a mock, which differs between replicas. Use the provider's real URL, and set the mock's `host`",
+};
+
 /** Says why the route cannot pass, if a write that its trials compare bypasses Idemproof's database proxies. */
 export function blindObstacles({ setting, facts }: RouteRun): readonly string[] {
   const changes = setting.baselines.trials[0]?.end.changes ?? [];
@@ -25,6 +41,10 @@ export function blindObstacles({ setting, facts }: RouteRun): readonly string[] 
   return unseen && facts.answer !== "untested" ? [unseenInWords(unseen)] : [];
 }
 
-export function blindGaps({ setting }: RouteRun): readonly CellGap[] {
-  return setting.learnt.hasUnknownWorker ? [UNKNOWN_WORKER] : [];
+export function blindGaps({ setting: { learnt, target, requests } }: RouteRun): readonly CellGap[] {
+  return [
+    ...(learnt.hasUnknownWorker ? [UNKNOWN_WORKER] : []),
+    ...(learnt.callsWithoutMock ? [UNMOCKED_CALL] : []),
+    ...(target.origin.pinnedRoutes.has(requests.main.route) ? [ONE_REPLICA] : []),
+  ];
 }

@@ -19,6 +19,7 @@ PATCHES = {
     "flask.app": routers.patch_flask,
     "gevent.monkey": scheduled_work.hide,
     "http.client": drivers.patch_http_client,
+    "httpcore": drivers.patch_httpcore,
     "httpx": drivers.patch_httpx,
     "MySQLdb.connections": drivers.patch_mysql,
     "psycopg": drivers.patch_psycopg,

@@ -113,11 +113,20 @@ def patch_httpx(module: Any) -> None:
         note_before(client, "send", "call", lambda self, request, **_: request_line(self, request.method, request.url))
 
 
+def patch_httpcore(module: Any) -> None:
+    """Note the servers that HTTPX reaches."""
+    senders = {module.HTTP11Connection: "handle_request", module.AsyncHTTP11Connection: "handle_async_request"}
+    for owner, method in senders.items():
+        note_before(owner, method, "peer", lambda self, _: self._network_stream.get_extra_info("server_addr"))
+
+
 def patch_http_client(module: Any) -> None:
     """Note the calls of the standard library, on which urllib3 and Requests build."""
     note_before(module.HTTPConnection, "putrequest", "call", request_line)
+    note_before(module.HTTPConnection, "getresponse", "peer", lambda self: self.sock.getpeername())
 
 
 def patch_aiohttp(module: Any) -> None:
     """Note the calls of aiohttp."""
     note_before(module.ClientSession, "_request", "call", request_line)
+    note_before(module.ClientResponse, "start", "peer", lambda _, link: link.transport.get_extra_info("peername"))

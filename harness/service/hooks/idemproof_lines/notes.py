@@ -5,7 +5,7 @@ import json
 import os
 import sys
 import time
-from typing import Callable
+from typing import Any, Callable
 
 from .frames import origin
 from .settings import SETTINGS
@@ -15,9 +15,13 @@ NOTES = SETTINGS.get("notes", "")
 CLOCK = time.CLOCK_MONOTONIC_RAW if sys.platform == "darwin" else time.CLOCK_MONOTONIC
 
 
-def note(kind: str, read: Callable[[], object]) -> None:
+def note(kind: str, read: Callable[[], Any]) -> None:
     """Note a statement or a call with its lines. `read` returns its text, and runs only while the hook is on."""
-    if is_on():
+    if kind == "peer":
+        # `read` returns the address of an HTTP server. `unmocked-calls.ts` reads its port from another file.
+        with contextlib.suppress(Exception):
+            append(SETTINGS["ports"], str(read()[1]))
+    elif is_on():
         # An unknown release of a driver gives no lines, and must still work.
         with contextlib.suppress(Exception):
             text = read()
@@ -33,11 +37,15 @@ def is_on() -> bool:
 
 
 def write(**entry: object) -> None:
-    """Append one line in one write, because processes share the file. Never create the file, and never raise."""
+    """Append one note, and never raise."""
     with contextlib.suppress(Exception):
-        line = json.dumps(dict(entry, sender=SETTINGS["sender"], pid=os.getpid()))
-        with open(os.open(NOTES, os.O_WRONLY | os.O_APPEND), "ab", buffering=0) as file:
-            file.write((line + "\n").encode())
+        append(NOTES, json.dumps(dict(entry, sender=SETTINGS["sender"], pid=os.getpid())))
+
+
+def append(path: str, line: str) -> None:
+    """Append one line in one write, because processes share the file. Never create the file."""
+    with open(os.open(path, os.O_WRONLY | os.O_APPEND), "ab", buffering=0) as file:
+        file.write((line + "\n").encode())
 
 
 def micros_now(read: Callable[[int], float] = time.clock_gettime) -> int:

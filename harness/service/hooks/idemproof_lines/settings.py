@@ -17,6 +17,8 @@ if TYPE_CHECKING:
         bytesMax: int
         # The file that the hook creates at its start.
         loaded: str
+        # The file for the ports that HTTP calls reach. It exists only while Idemproof counts them.
+        ports: str
         # The folder for the logs of coverage. Only `run --since` has one.
         coverage: str
         # The folder of the new calls. Only `run --since` has one.

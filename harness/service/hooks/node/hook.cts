@@ -8,7 +8,7 @@ const { startClock }: import("./clock.cts").Exports = require("./clock.cjs");
 const { reportCoverage }: import("./coverage.cts").Exports = require("./coverage.cjs");
 const { DRIVERS }: import("./drivers.cts").Exports = require("./drivers.cjs");
 const { watchNewCalls }: import("./new-calls.cts").Exports = require("./new-calls.cjs");
-const { isOn, note, sayLoaded }: import("./notes.cts").Exports = require("./notes.cjs");
+const { isOn, note, notePort, sayLoaded }: import("./notes.cts").Exports = require("./notes.cjs");
 const { watchPromises }: import("./origins.cts").Exports = require("./origins.cjs");
 const { after, safely, textOf }: import("./patch.cts").Exports = require("./patch.cjs");
 const { patchClassOf }: import("./postgres-js.cts").Exports = require("./postgres-js.cjs");
@@ -45,6 +45,8 @@ safely(() => settings.coverage && reportCoverage(settings.coverage));
 modules.syncBuiltinESMExports();
 const listeners: Record<string, (message: unknown) => void> = {
   "undici:request:create": (message) => noteCall((message as { request: unknown }).request),
+  "undici:client:sendHeaders": (message) => notePort((message as { socket?: object }).socket),
+  "http.client.response.finish": (message) => notePort((message as { response: { socket?: object } }).response.socket),
   // Check the switch when a request starts, so that its promises are tracked before its first statement.
   "http.server.request.start": () => {
     isOn();

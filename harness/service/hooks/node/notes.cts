@@ -33,18 +33,24 @@ function note(kind: string, read: () => string | readonly string[], at = microsN
 }
 
 function write(entry: object): void {
-  safely(() => {
-    const line = JSON.stringify({ ...entry, sender: settings.sender, pid: process.pid });
-    const file = fs.openSync(settings.notes, fs.constants.O_WRONLY | fs.constants.O_APPEND);
-    safely(() => fs.writeSync(file, `${line}\n`));
-    fs.closeSync(file);
-  });
+  safely(() => append(settings.notes, JSON.stringify({ ...entry, sender: settings.sender, pid: process.pid })));
+}
+
+/** Notes the port of the server that an HTTP call has reached. `../unmocked-calls.ts` reads it. */
+function notePort(socket: { readonly remotePort?: number } | undefined): void {
+  safely(() => fs.existsSync(settings.ports) && append(settings.ports, `${socket?.remotePort ?? ""}`));
+}
+
+function append(path: string, line: string): void {
+  const file = fs.openSync(path, fs.constants.O_WRONLY | fs.constants.O_APPEND);
+  safely(() => fs.writeSync(file, `${line}\n`));
+  fs.closeSync(file);
 }
 
 function sayLoaded(): void {
   safely(() => fs.writeFileSync(settings.loaded, ""));
 }
 
-const exported = { isOn, microsNow, begin, note, write, sayLoaded };
+const exported = { isOn, microsNow, begin, note, notePort, write, sayLoaded };
 export type Exports = typeof exported;
 module.exports = exported;

@@ -33,6 +33,7 @@ const settings = JSON.parse(process.env["IDEMPROOF_LINES"] ?? '{"roots":[]}') as
   readonly notes: string;
   readonly bytesMax: number;
   readonly loaded: string;
+  readonly ports: string;
   readonly coverage?: string;
   readonly newCalls?: string;
   readonly timers?: string;
