@@ -4,6 +4,7 @@ import { addAbortListener } from "node:events";
 import { counted } from "../core/counted.ts";
 import { warn } from "../core/warning.ts";
 import { isGenerated } from "../model/run/generated-plan.ts";
+import { STATES_PHASE } from "../model/run/progress.ts";
 import type { JourneyFuzz, RouteChoice } from "../model/run/route-choice.ts";
 import type { RouteGroup } from "../model/run/route-group.ts";
 import { TrialTraces } from "../service/trace/trial-traces.ts";
@@ -39,8 +40,11 @@ import { SpareCapacity } from "./trials/schedule/spare-capacity.ts";
 import { UnrunWrites } from "./trials/schedule/unrun-writes.ts";
 import { WorkerPool } from "./trials/schedule/worker-pool.ts";
 
-/** `init` searches states for at most this long. A later run says which objects the snapshot lacks. */
-const SEARCH_MS_MAX = 20_000;
+/**
+ * `init` searches states for at most this long. A later run says which objects the snapshot lacks. A service with 14
+ * routes needs about 20 s, and must get the same snapshot on a busy machine.
+ */
+const SEARCH_MS_MAX = 120_000;
 
 export async function runJourneys(chosen: RouteChoice, service: JourneyContext, first?: FirstRecording): Promise<void> {
   const { only, again, share } = chosen;
@@ -193,7 +197,7 @@ async function survey(journey: JourneyRun, census: RouteCensus): Promise<void> {
   const endsAt = performance.now() + SEARCH_MS_MAX;
   const tested = routes.filter(({ run, request, plays }) => !request.job && !run.facts.notTested && !plays.losesMemory);
   for (const route of tested) {
-    const slice = { title: "the states of objects", isOver: () => performance.now() > endsAt };
+    const slice = { title: STATES_PHASE, isOver: () => performance.now() > endsAt };
     journey.service.trialWatch?.tell(`${slice.title}: ${route.run.name}`, slice.title);
     if (!slice.isOver()) await route.run.turn.take(slice, async () => noteStates(route, await explore(route, routes)));
   }

@@ -16,6 +16,7 @@ import { databaseOf, type InitOptions } from "../options.ts";
 import { journeyTarget } from "../proposal/draft.ts";
 import type { Given } from "../proposal/proposal.ts";
 import type { Summary } from "../summary.ts";
+import { SURVEY_MS_MAX, SurveyLimit } from "./survey-limit.ts";
 import { asStarted, notATarget, surveyed } from "./survey-run.ts";
 
 interface Survey extends Pick<Summary, "notes" | "refusal" | "advice" | "lacksSnapshots"> {
@@ -28,7 +29,6 @@ interface Survey extends Pick<Summary, "notes" | "refusal" | "advice" | "lacksSn
  * treats a repeated request. Filling them takes several times as long as the test.
  */
 const TEST_MS_MAX = 20_000;
-const SURVEY_MS_MAX = 60_000;
 
 /**
  * Adds `snapshot` to new journeys. The user's own journeys stay unchanged, and a run finds their snapshots by the
@@ -55,7 +55,8 @@ export function withFixedIds(given: Given, names: readonly string[]): Given {
  */
 export async function initSnapshots(text: string, given: Given, options: InitOptions, testMs: number): Promise<Survey> {
   if (testMs > TEST_MS_MAX) return leftToRun(given, `the start and the test took ${Math.round(testMs / 1000)} s`);
-  const [interrupted, late] = [interruption(), AbortSignal.timeout(SURVEY_MS_MAX)];
+  using limit = new SurveyLimit();
+  const [interrupted, late] = [interruption(), limit.signal];
   const signal = manyListeners(AbortSignal.any([interrupted, late]));
   const giveUp = () => leftToRun(given, `the repeats take more than ${SURVEY_MS_MAX / 1000} s`);
   const started = mapIn(asStarted(new YamlSource(text).value, valueIn(given.place, ["start", "sandbox"])), []);
@@ -65,7 +66,7 @@ export async function initSnapshots(text: string, given: Given, options: InitOpt
     const target = parseTarget(file, given.directory ?? ".", notATarget, "journeys");
     const choices = { database: databaseOf(options, true), allowHost: options.allowHost ?? [] };
     const listing = { ...target, routesInCode: await routeSearchOf(target) };
-    const judgement = await surveyed(listing, choices, signal);
+    const judgement = await surveyed(listing, choices, signal, (title) => limit.beginPhase(title));
     const groups = routeGroupsOf(judgement);
     interrupted.throwIfAborted();
     const hasAllRepeats = groups.length > 0 && groups.every(({ facts }) => facts.repeat || !facts.isUnfinished);

@@ -19,6 +19,7 @@ export async function surveyed(
   target: DescribedTarget,
   choices: EngineChoices,
   signal: AbortSignal,
+  beginPhase: (title: string) => void,
 ): Promise<Judgement> {
   const progress = progressOn(process.stderr);
   const directory = await mkdtemp(join(tmpdir(), "idemproof-init-"));
@@ -35,7 +36,7 @@ export async function surveyed(
     return await runJourneyEngine(
       target,
       { isSurvey: true },
-      { ...options, watch: ONLY_PROGRESS, needsNoVerdict: true },
+      { ...options, watch: { ...ONLY_PROGRESS, beginPhase }, needsNoVerdict: true },
     );
   } finally {
     progress.end();

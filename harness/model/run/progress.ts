@@ -26,3 +26,6 @@ export interface Progress {
   /** Announces a failed scenario before the report is written. */
   failure?(text: string): void;
 }
+
+/** The title of the phase that searches the states of objects. */
+export const STATES_PHASE = "the states of objects";

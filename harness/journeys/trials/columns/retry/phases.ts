@@ -1,5 +1,6 @@
 /** The kinds of trials in the scorecard's column `retry`, in running order. */
 
+import { STATES_PHASE } from "../../../../model/run/progress.ts";
 import { stepsToSearch } from "../../experiments/states/explore.ts";
 import { hasSavedStates } from "../../experiments/states/open-states.ts";
 import { tryKeyHarms } from "../../keys/key-harms.ts";
@@ -73,7 +74,7 @@ export const RETRY: CellList["phases"] = [
   // judged, so one defect is not reported twice.
   { title: "checks of the key", ...keyChecks(false), after: ["bursts", "other users", "different operations"] },
   {
-    title: "the states of objects",
+    title: STATES_PHASE,
     play: tryStates,
     isBasicFor: hasSavedStates,
     size: ({ route }) => RARE + stepsToSearch(route),
