@@ -2,7 +2,8 @@
 
 import { STATES_PHASE } from "../../model/run/progress.ts";
 
-export const SURVEY_MS_MAX = 60_000;
+/** A service with 14 routes needs about 35 s, and must get its snapshot on a busy machine too. */
+export const SURVEY_MS_MAX = 180_000;
 
 export class SurveyLimit implements Disposable {
   readonly #late = new AbortController();
