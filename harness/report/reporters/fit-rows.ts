@@ -90,7 +90,8 @@ function assumedRow({ assumed }: ReportedFit): FitRow {
 
 function bestRow({ best }: ReportedFit, choose: Choice): FitRow {
   if (best === null) return { label: "best fit", text: "no published contract fits", details: [] };
-  const rest = best.differences.length === 0 ? "No promise differs" : "What still differs:";
+  const isEqual = best.differences.length + best.overlooked.length === 0;
+  const rest = isEqual ? "No promise differs" : "What still differs:";
   return { label: "best fit", text: `${best.title}: ${outcomeText(best, choose)}. ${rest}`, details: detailsOf(best) };
 }
 
@@ -102,7 +103,8 @@ function outcomeText(standing: ReportedStanding, choose: Choice): string {
   const { contract, verdict } = standing;
   const outcome =
     verdict === "fail" && !breaksPromise(standing) ? "fail only for the defects above" : OUTCOMES[verdict];
-  return `with ${choose(contract)}, these responses ${outcome}`;
+  const warning = verdict === "pass" && standing.overlooked.length > 0 ? ", but the harm remains" : "";
+  return `with ${choose(contract)}, these responses ${outcome}${warning}`;
 }
 
 function breaksPromise({ differences }: ReportedStanding): boolean {

@@ -8,6 +8,7 @@ import { answer, effect, HistorySketch, SCENARIO } from "../../../dev/testing/hi
 import { FIXTURES, unpacked } from "../../../dev/testing/released-files.ts";
 import { historyOf } from "../../../history/history-builder.ts";
 import type { Event } from "../../../model/run/event.ts";
+import { verdictOf, violation } from "../../../model/run/invariant.ts";
 import { SITUATION_IDS } from "../../../model/run/scorecard.ts";
 import { joinedReport } from "../../../report/parts/join-reports.ts";
 import type { Report } from "../../../report/report.ts";
@@ -163,4 +164,18 @@ test.each([
 ])("the trials of %s find their columns", async (folder, cells) => {
   const { report } = await storedRun(await unpacked(join(FIXTURES, folder), "history.ndjson"));
   expect(testedIn(report)).toEqual([cells]);
+});
+
+test.for([
+  ["duplicates-at-once", { kind: "not-refused" }, "at-once pass"],
+  ["duplicates-at-once", { kind: "foreign-response", harm: "wrong-answer" }, ""],
+  ["each-field-changed", { kind: "not-refused" }, ""],
+] as const)("in %s, a broken recommendation %j leaves the ticks %j", ([scenario, proof, ticks]) => {
+  const check: typeof atMostOneEffect.check = ({ groups: [group] }) =>
+    verdictOf(1, [violation(group?.attempts ?? [], { ...proof, message: "", expected: "", actual: "" })], "");
+  const sketch = sketchWith().contract({ levels: { [atMostOneEffect.id]: "should" } });
+
+  const report = reportAs(scenario, sketch.events(), [{ ...atMostOneEffect, check }]);
+
+  expect([report.verdict, testedIn(report)[0]]).toEqual(["pass", ticks]);
 });

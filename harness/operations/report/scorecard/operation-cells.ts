@@ -60,6 +60,11 @@ function decided(
   if (open !== undefined) return { state: "undecided", reason: open };
   if (has("limit"))
     return { state: "limit", reason: "harm was seen, which the target file lists as a documented limit" };
+  if (trials.some(({ found }) => found.some((one) => mayBeHarm(one, column))))
+    return {
+      state: "limit",
+      reason: "a trial may have done harm, which this contract tolerates → run without a contract",
+    };
   const isEarned = trials.some((one) => one.isReached && excuseOf(one, report) === undefined);
   if (isAsked && trials.length > 0)
     return { state: report.verdict === "pass" ? "limit" : "undecided", reason: QUESTION_IS_OPEN };
@@ -75,6 +80,11 @@ function decided(
   const gap = onlyResponses(report) ?? leftOutOf(column, report);
   if (gap !== undefined) return { state: "limit", reason: gap };
   return { state: "pass", ...(has("advice") && { reason: "no harm, but not as the contract recommends" }) };
+}
+
+/** A contract may only recommend that another payload is refused. A request that is not refused may have been dropped. */
+function mayBeHarm({ violation: { harm, kind } }: Found, column: SituationId): boolean {
+  return harm !== undefined || (column === "payload" && kind === "not-refused");
 }
 
 /** Why the cell is undecided. An inconclusive scenario that sent nothing affects its column on every route. */
