@@ -196,6 +196,8 @@ function mayBeOfRefusal({ trial, assessment, worst }: Outcome): boolean {
  */
 function askedOnce({ group: { name, facts }, assessment, trial }: Outcome): string | undefined {
   if (assessment.clean.sent.length > 1 || trial.plan?.setup) return undefined;
+  // A client that changes its payload has not asked for one thing.
+  if (trial.sent.some((member) => facts.requests[member]?.otherField !== undefined)) return undefined;
   if (facts.isScheduled) return "the work was scheduled once, and ";
   return facts.onceBy[name] === "event" ? "the event happened once, and " : "the user asked once, and ";
 }

@@ -70,3 +70,12 @@ test("a new step is added, and nothing is lost", () => {
     added: [`only this branch calls ${CALL}, reads orders`],
   });
 });
+
+test("two reads that become one statement are neither lost nor added", () => {
+  const read = (text: string, ...places: string[]): PlainStep => ({ kind: "read", text, places, transaction: 0 });
+  const joined = read(`with locked as materialized (${LOCK}) ${READ}`, "locked", "orders", "advisory locks");
+
+  const { lost, added } = stepDifferences([read(LOCK, "advisory locks"), read(READ, "orders")], [joined]);
+
+  expect([...lost, ...added]).toEqual([]);
+});

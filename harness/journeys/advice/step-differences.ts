@@ -23,6 +23,8 @@ interface Pair {
 
 const CONFLICT_CLAUSE = /\bon conflict\b|\bon duplicate key\b|\b(insert|or) ignore\b|\bor replace\b|(?<=^set .* )nx\b/;
 const ISOLATION = /\b(serializable|repeatable read)\b|^begin (immediate|exclusive)\b/;
+/** Matches each name that a `with` clause defines. */
+const SUBQUERY_NAME = /\w+(?= as (?:not )?(?:materialized )?\()/g;
 const COMPARED_COLUMN = /\b[a-z_]\w*(?=["`]? ?(?:[=<>]|!=| is | in ?\(| not in ?\(| between ))/g;
 /** Captures the column of an assignment such as `stock = stock - $1`. */
 const RELATIVE_ASSIGNMENT = /\b(\w+) ?= ?\(?(?:\w+\.)?\1 ?[-+]/g;
@@ -58,18 +60,24 @@ function isEffect({ kind }: PlainStep): boolean {
 }
 
 /** Such as `inserts into orders`. It is equal for alike steps. A read counts by its first table, whatever it joins. */
-function deedOf({ kind, text, places }: PlainStep): string {
+function deedOf(step: PlainStep): string {
+  const { kind, text, places } = step;
   if (kind === "call") return `calls ${text}`;
   if (kind === "other") return `takes a lock (${/\w*lock\w*/.exec(text)?.[0]})`;
-  if (kind === "read") return `reads ${places[0]}`;
+  if (kind === "read") return readsOf(step)[0] ?? "reads";
   const verb = /\b(insert|update|delete)\b/.exec(text)?.[1];
   const words = { insert: "inserts into", update: "updates", delete: "deletes from" }[verb ?? ""] ?? "writes";
   return `${words} ${places.join(" and ")}`;
 }
 
+function readsOf({ kind, text, places }: PlainStep): readonly string[] {
+  const subqueries: readonly string[] = text.match(SUBQUERY_NAME) ?? [];
+  return kind === "read" ? places.filter((one) => !subqueries.includes(one)).map((one) => `reads ${one}`) : [];
+}
+
 /** Locks come first, then effects, and then reads. */
 function onlyIn(own: Steps, other: Steps): Steps {
-  const known = new Set(other.filter(isWork).map(deedOf));
+  const known = new Set(other.filter(isWork).flatMap((step) => [deedOf(step), ...readsOf(step)]));
   const unknown = own.filter((step) => isWork(step) && !step.isLate && !known.has(deedOf(step)));
   const rankOf = (step: PlainStep): number => (isLock(step) ? 0 : isEffect(step) ? 1 : 2);
   return [...grouped(unknown, deedOf).values()].map(([first]) => first).sort((a, b) => rankOf(a) - rankOf(b));

@@ -134,7 +134,9 @@ export class PageReader {
   #pageIn(path: string, response: Responded): Page {
     const { line } = this.source;
     const { status, body, headers } = response;
-    if (!isPage(response)) throw new Error(`${line} responded ${status} with ${excerpt(body.text)}, expected 200`);
+    const advice = status === 401 ? ": give its credentials in `headers`, or with --header 'authorization: …'" : "";
+    if (!isPage(response))
+      throw new Error(`${line} responded ${status} with ${excerpt(body.text)}, expected 200${advice}`);
     const document = parseJsonWithIds(body.text);
     if (document === undefined)
       throw new Error(`${line} responded with ${excerpt(body.text) || "an empty body"}, expected JSON`);

@@ -124,7 +124,7 @@ function leaveLines(route: JourneyRoute, object: string, lines: readonly SavedSt
   else
     candidates.leaveOpen(
       { ...name, ...(kind === "misfit" && { isOfSnapshot: true }) },
-      `${fact}. If you intend that, ${howToReplace(route, lines)}`,
+      `${fact}. To give up that guard, ${howToReplace(route, lines)}`,
       { blocksPass: true },
     );
 }

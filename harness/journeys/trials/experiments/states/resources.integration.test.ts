@@ -58,7 +58,7 @@ test("other test data neither fails a saved line nor switches it off", { timeout
   const plenty = await run("500", "none");
   expect(plenty.code, plenty.output).toBe(3);
   expect(plenty.output).not.toContain("on the way");
-  expect(plenty.output).toContain("would go unnoticed. If you intend that, delete");
+  expect(plenty.output).toContain("would go unnoticed. To give up that guard, delete");
   expect(new Set(plenty.output.match(/delete lines? [\d, ]+ of \S+/g))).toEqual(
     new Set([`delete line ${line} of smoke.routes.yaml,`]),
   );
