@@ -12,6 +12,7 @@ export const NEED_CONTRACT: readonly string[] = [
   "lease-on-app-clock",
   "long-answer-cut",
   "original-headers-lost",
+  "state-checked-before-key",
 ];
 
 /** The occasion or the harm that a failure must name, so that a target fails for its own defect. */
