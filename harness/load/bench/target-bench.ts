@@ -233,8 +233,9 @@ export class TargetBench implements Subject, AsyncDisposable {
     loadTarget.traffic.turnTo(replicas.counted);
     const metered = await exactCostsOf(loadTarget, operation, sender, log);
     const { priced, traced, bodyBytes } = await priceOperation(loadTarget, tracer, sender);
-    // The proxy also counts the statements of a store that has no counters.
-    this.exactCosts = metered.costs.size > 0 ? { ...metered, traced } : { costs: traced, traced, note: null };
+    // The proxy also counts the statements of a store that has no counters. If it has none either, the note says why.
+    const isOnlyTraced = metered.costs.size === 0 && traced.size > 0;
+    this.exactCosts = isOnlyTraced ? { costs: traced, traced, note: null } : { ...metered, traced };
     this.priced = priced;
     this.#places = "places" in priced ? priced.places : [];
     this.#bodyBytes = bodyBytes;
