@@ -115,13 +115,13 @@ test("an empty history is inconclusive, and a missing one or another file is a u
   expect(foreign).toMatchObject({ code: 2, stderr: expect.stringContaining("expected a history.ndjson") });
 });
 
-test("list names every scenario in the folder", async () => {
+test("list names every scenario in the folder, and the journey", async () => {
   const { stdout } = await idemproof(["list", "--json"]);
   const lists = JSON.parse(stdout) as Record<string, { id: string }[]>;
   const files = (await readdir(join(PROJECT, "scenarios"))).filter(
     (name) => name.endsWith(".ts") && !name.includes(".test."),
   );
-  expect(lists["scenarios"]?.map(({ id }) => `${id}.ts`)).toEqual(files.sort());
+  expect(lists["scenarios"]?.map(({ id }) => `${id}.ts`)).toEqual([...files, "journey.ts"].sort());
   expect(lists["targets"]?.map(({ id }) => id)).toContain("reference");
 });
 

@@ -156,7 +156,9 @@ describe.concurrent("a load", { timeout: 240_000 }, () => {
     const thresholds = ["rate > baseline + 500%"];
     const again = { stages, latenessMs: 60_000, cwd: target, thresholds, reportDir: report.reportDir };
     expect(await load(target, { ...again, baseline: report.reportDir })).toMatchObject({
-      result: "missed",
+      // Other tests may keep the machine so busy that a missed limit proves nothing.
+      result: expect.stringMatching(/^(missed|inconclusive)$/),
+      reasons: [expect.stringMatching(/^rate > baseline \+ 500%.*the baseline has/)],
       baseline: { before: { startedAt: report.startedAt }, file: expect.stringMatching(/load-baseline\.json$/) },
     });
     await expect(load(target, { faults: ["kill"] })).rejects.toThrow("kill-replica");

@@ -143,29 +143,22 @@ describe("the bytes of a record", () => {
   });
 });
 
-describe("if there are no figures, one line says why", () => {
-  const without = [
-    ["a-function", { sql: "select key, state from key_states()", on: "postgres" }, "reads no table"],
-    ["elsewhere", { http: "GET /keys", columns: { key: "/key", state: "/state" } }, "read over HTTP"],
-  ] as const;
-  let report: BenchReport;
-  beforeAll(async () => {
-    const targets = without.map(([name, records]) => ({ name, records }));
-    report = await benchOf(targets, join(folder, "without"), 100);
-  });
-
-  test.each(without)("%s", (name, _, words) => {
-    const target = report.targets.find((one) => one.target === name);
-    expect(target?.storage).toBeNull();
-    expect(target?.storageNote).toContain(words);
-    expect(target?.cleanupNote).toMatch(/^the cleanup was not measured: /);
-    expect(benchTerminal(report, false)).toContain(words);
-    expect(storagePlot(report)).toContain("storage was not measured");
-  });
+test("if there are no figures, one line says why", async () => {
+  const records = { sql: "select key, state from key_states()", on: "postgres" };
+  const report = await benchOf([{ name: "a-function", records }], join(folder, "without"), 100);
+  const [target] = report.targets;
+  expect(target?.storage).toBeNull();
+  expect(target?.storageNote).toContain("reads no table");
+  expect(target?.cleanupNote).toMatch(/^the cleanup was not measured: /);
+  expect(benchTerminal(report, false)).toContain("reads no table");
+  expect(storagePlot(report)).toContain("storage was not measured");
 });
 
-test("without `records`, the statements of a request show the table of its key", async () => {
-  const { targets } = await benchOf([{ name: "no-records", records: null }], join(folder, "found"));
+test.each([
+  ["no-records", null],
+  ["over-http", { http: "GET /keys", columns: { key: "/key", state: "/state" } }],
+])("without a query of `records`, the statements of a request show the table of its key: %s", async (name, records) => {
+  const { targets } = await benchOf([{ name, records }], join(folder, name));
   expect(targets[0]?.storage?.tables).toEqual(["keys"]);
   expect(targets[0]?.storage?.sizes[0]?.row).toSatisfy((bytes: number) => bytes > 100 && bytes < 200);
 });
