@@ -63,6 +63,7 @@ function afterFailure(bug: string): string {
     import { TrialTraces } from ${moduleAt("service/trace/trial-traces")};
     const original = RouteRun.prototype.try;
     const fail = () => { throw new Error("planted") };
+    let errors = 0;
     RouteRun.prototype.try = function (plan) {
       if (this.findings.failureCount > 0) { ${bug} }
       return original.call(this, plan);
@@ -72,7 +73,8 @@ function afterFailure(bug: string): string {
 test.each([
   [
     "an error in a trial and in its trace",
-    "TrialTraces.prototype.addedTo = fail; fail()",
+    // More than ten errors would end the run.
+    "TrialTraces.prototype.addedTo = fail; if (errors++ < 3) fail()",
     1,
     "an error stopped Idemproof",
     "done",
