@@ -12,6 +12,8 @@ test("the build keeps a current dist, and never a stale one", async () => {
     "tsconfig.json": JSON.stringify({ compilerOptions: { rootDir: ".", outDir: "dist", lib: ["es5"], types: [] } }),
     "harness/cli/main.ts": 'import "./start.js";',
     "harness/cli/start.ts": printing("first"),
+    "harness/load/judging/judge-worker.ts": 'import "./judge-loop.js";',
+    "harness/load/judging/judge-loop.ts": printing("judge"),
     "package.json": '{ "type": "module" }',
     "scenarios/old.ts": "export {};",
     "targets/README.md": "",

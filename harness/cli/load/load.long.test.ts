@@ -46,8 +46,9 @@ describe.concurrent("a load", { timeout: 240_000 }, () => {
 
   test("passes the reference with faults", { tags: ["toxiproxy"] }, async () => {
     const reports = join(directory, "reference");
+    // The next fault waits for the recovery, which is slow on a busy machine.
     const args =
-      "load reference --rate 30 --duration 25 --timeout 1s --faults --seed 1 --lateness 60s --json --report-dir".split(
+      "load reference --rate 30 --duration 50 --timeout 1s --faults --seed 1 --lateness 60s --json --report-dir".split(
         " ",
       );
     const report = JSON.parse((await idemproof([...args, reports])).stdout);

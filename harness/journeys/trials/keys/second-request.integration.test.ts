@@ -17,7 +17,7 @@ await post("/carts/" + (await send("PUT", "/cart", { cents: 300 }, ann)).cart + 
 await send("PUT", "/cart", { cents: 700 }, ann);
 const payment = await post("/payments", { order: (await post("/orders")).id });
 await post("/payments/" + payment.id + "/refunds");`;
-const ONLY = "each-field-changed,same-key-other-resource,same-key-other-caller,missing-key";
+const ONLY = "each-field-changed,other-payload-in-flight,same-key-other-resource,same-key-other-caller,missing-key";
 
 async function stall(more: object) {
   const env = { PORT: "${port}", DATABASE_URL: "${postgres}", ...more };
