@@ -25,14 +25,16 @@ export const PAUSE_CHAINS_MAX = 10;
 const JITTER_CHAINS_MAX = 12;
 /** The smallest growth of the waits that the test must detect, as a fraction of the early wait. */
 const GROWTH_MIN = 0.2;
-/** A machine is busy if work takes this many times as long as on a free core. */
-const BUSY_SLOWDOWN = 2;
+/** A core is shared if work takes this many times as long as on a free one. */
+const BUSY_SLOWDOWN = 1.5;
 /** On a busy machine, a program may need this long to load code. */
 const BUSY_LOADING_MS = 300;
 /** Measurements of two equal waits can differ by this much. */
 const NOISE_MS = 2.5;
-/** Even on a busy machine, measurements of equal waits rarely differ by more than this. */
-const BUSY_NOISE_MS = 10;
+/** On free cores, a few chains whose waits differ by this much more than the noise have jitter. */
+const CLEAR_JITTER_MS = 10;
+/** Even on an overloaded machine, a quarter of the pairs of equal waits differ by less than this. */
+const BUSY_NOISE_MS = 25;
 /** A retry within this time counts as immediate. The time covers a new connection and a request. */
 const AT_ONCE_MS = 25;
 
@@ -58,7 +60,8 @@ export function waitsOf(chain: readonly ClientRequest[]): Waits {
 
 /** Whether the machine lacked CPU. The client's own work then adds tens of milliseconds of noise to each wait. */
 export function wasBusy(rounds: readonly Round[]): boolean {
-  return mean(rounds.map(({ end }) => end?.slowdown ?? 1)) > BUSY_SLOWDOWN;
+  // Each round samples the machine only briefly, so most samples of a busy one may look free.
+  return rounds.some(({ end }) => (end?.slowdown ?? 1) > BUSY_SLOWDOWN);
 }
 
 /** Tests whether the client backs off: on average, the last wait of a retry chain must be longer than an early wait. */
@@ -96,12 +99,8 @@ export function jitterIn(all: readonly Waits[], isBusy = false): Sign {
   const columns = columnsOf(chains).filter(({ length }) => 2 * length > chains.length);
   // Ignores the first wait if possible, because its measurement is the least exact.
   const spreads = (columns.length > 1 ? columns.slice(1) : columns).map(spreadOf);
-  if (
-    spreads.some(
-      ({ low, noise }) => low > noise + (isBusy && chains.length < JITTER_CHAINS_MAX ? 2 : 1) * BUSY_NOISE_MS,
-    )
-  )
-    return "present";
+  const clearMs = isBusy ? BUSY_NOISE_MS * (chains.length < JITTER_CHAINS_MAX ? 2 : 1) : CLEAR_JITTER_MS;
+  if (spreads.some(({ low, noise }) => low > noise + clearMs)) return "present";
   if (spreads.every(({ high, noise }) => high <= noise)) return "absent";
   if (chains.length < JITTER_CHAINS_MAX) return "open";
   if (mean(spreads.map(({ low, noise }) => low / noise)) <= 1) return "absent";
