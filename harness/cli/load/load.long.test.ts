@@ -156,9 +156,11 @@ describe.concurrent("a load", { timeout: 240_000 }, () => {
     expect(report).toMatchObject({ passed: true, total: { operations: 30 } });
     const thresholds = ["rate > baseline + 500%"];
     const again = { stages, latenessMs: 60_000, cwd: target, thresholds, reportDir: report.reportDir };
-    expect(await load(target, { ...again, baseline: report.reportDir })).toMatchObject({
-      // Other tests may keep the machine so busy that a missed limit proves nothing.
-      result: expect.stringMatching(/^(missed|inconclusive)$/),
+    const compared = await load(target, { ...again, baseline: report.reportDir });
+    // Other tests may keep the machine so busy that a missed limit proves nothing.
+    const wasBusy = compared.reasons.some((reason) => reason.includes("other processes used"));
+    expect(compared).toMatchObject({
+      result: wasBusy ? "inconclusive" : "missed",
       reasons: [expect.stringMatching(/^rate > baseline \+ 500%.*the baseline has/)],
       baseline: { before: { startedAt: report.startedAt }, file: expect.stringMatching(/load-baseline\.json$/) },
     });
