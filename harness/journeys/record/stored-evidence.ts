@@ -57,10 +57,15 @@ export function isMessage({ table, after = {} }: ChangedRow): boolean {
   return table.dependency !== undefined && Object.values(cellsOf(after)).some((one) => FOR_A_PERSON.test(one ?? ""));
 }
 
+/** The forms in which a service usually stores a key or a token. */
+export function storedFormsOf(text: string): readonly string[] {
+  return [text, ...["sha256", "sha1", "md5"].map((algorithm) => createHash(algorithm).update(text).digest("hex"))];
+}
+
 export function keyColumnsOf({ before, after = {} }: ChangedRow, { key }: JourneyRequest): readonly string[] {
   if (key === undefined || before !== undefined) return [];
-  const hashes = ["sha256", "sha1", "md5"].map((algorithm) => createHash(algorithm).update(key).digest("hex"));
-  const has = (value: string): boolean => [key, ...hashes].some((one) => contains(value, one));
+  const forms = storedFormsOf(key);
+  const has = (value: string): boolean => forms.some((one) => contains(value, one));
   // Skip JSON columns, because a logged copy of the request contains the idempotency key too.
   return Object.entries(after).flatMap(([column, value]) =>
     value && !/^[[{]/.test(value) && has(value) ? column : [],

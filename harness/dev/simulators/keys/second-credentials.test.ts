@@ -72,6 +72,14 @@ test.for<Case>([
   expect(all.filter((line) => /^(repeat|retry)/.test(line))).toEqual(lines);
 });
 
+test.for<Case>([
+  ["a key that is stored with a fixed token earns no tick", { identify: byToken }, [noRetry("a fixed one")]],
+  ["a key that is stored with the user of a fixed token needs no trial", {}, []],
+])("%s", async ([, setting, lines]) => {
+  const all = await candidatesOf(tryOtherUsers, { ...setting, test: [{ ...PAY, token: "ann12345678" }] });
+  expect(all.filter((line) => /^(repeat|retry)/.test(line))).toEqual(lines);
+});
+
 test("one-credential: an issuer that returns the same credential needs no trial", async () => {
   const setting = granted(AGENT, { grant: (call, insert) => (call.has("sessions") ? first : forAgent(call, insert)) });
   const all = await candidatesOf(tryOtherUsers, setting);

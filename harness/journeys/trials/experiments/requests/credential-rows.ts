@@ -1,6 +1,5 @@
 /** Reads from the stored rows whether two credentials belong to one user, whatever the names of the columns. */
 
-import { createHash } from "node:crypto";
 import { isMap } from "../../../../core/json.ts";
 import { fieldsOf } from "../../../../http/actions/request/exact-request.ts";
 import { isNumeric } from "../../../../model/run/state-changes.ts";
@@ -11,6 +10,7 @@ import { isSecretField } from "../../../../model/text/secret-names.ts";
 import { type ChangedRow, type Checkpoint, changedRows, tablesIn } from "../../../play/state/checkpoint.ts";
 import { idColumnsOf, LONG_ID_CHARACTERS } from "../../../play/state/references.ts";
 import type { JourneyRequest } from "../../../record/journey-requests.ts";
+import { storedFormsOf } from "../../../record/stored-evidence.ts";
 import type { Issue } from "./issuers.ts";
 import { credentialsOf } from "./variants.ts";
 
@@ -48,7 +48,7 @@ export function storesOwnerOfBoth(one: JourneyRequest, other: JourneyRequest, re
 /** Compares the effect of the recorded request with that of its repeat under a new credential. */
 export function ownershipOf({ request, all, records }: Recorded, issue: Issue, repeat: Repeat): Ownership {
   const old = issue.tokens.map(({ value }) => value);
-  const tokens = formsOf([...old, ...repeat.values]);
+  const tokens = [...old, ...repeat.values].flatMap(storedFormsOf);
   const issued = changedRows(request.before, repeat.before).filter(({ before }) => !before);
   // A request may also update the row of its credential, which always names the owner.
   const isEffect = (row: ChangedRow): boolean =>
@@ -100,11 +100,11 @@ function namedBy(issuer: JourneyRequest, recording?: readonly JourneyRequest[]):
   return values.filter((value) => others.some((theirs) => !theirs.includes(value)));
 }
 
-function isName(value: string): boolean {
+export function isName(value: string): boolean {
   return !isNumeric(value) && !["", "true", "false", "null"].includes(value);
 }
 
-function claimedIn(tokens: readonly string[]): readonly string[] {
+export function claimedIn(tokens: readonly string[]): readonly string[] {
   return claimsIn(String(tokens)).flatMap((claims) => (isMap(claims) ? Object.values(claims).map(String) : []));
 }
 
@@ -117,31 +117,38 @@ function cellsIn(rows: readonly ChangedRow[]): readonly string[] {
   );
 }
 
-function holdsAny(cells: readonly string[], values: readonly string[]): boolean {
+export function holdsAny(cells: readonly string[], values: readonly string[]): boolean {
   return values.some((value) =>
     cells.some((cell) => (value.length >= LONG_ID_CHARACTERS ? cell.includes(value) : cell === value)),
   );
 }
 
 function tokensOf(request: JourneyRequest): readonly string[] {
-  const words = credentialsOf(request).flatMap(([, value]) => value.split(/[\s;]+|=(?=[^=])/));
+  return tokensIn(credentialsOf(request));
+}
+
+export function tokensIn(credentials: ReturnType<typeof credentialsOf>): readonly string[] {
+  const words = credentials.flatMap(([, value]) => value.split(/[\s;]+|=(?=[^=])/));
   return words.filter((word) => word.length >= LONG_ID_CHARACTERS);
 }
 
-/** The forms in which a service stores these tokens. */
-function formsOf(tokens: readonly string[]): readonly string[] {
-  return tokens.flatMap((token) => [token, createHash("sha256").update(token).digest("hex")]);
+/** The rows that hold one of the tokens, or its hash. */
+export function rowsOf(tokens: readonly string[], checkpoint: Checkpoint) {
+  const stored = new Set(tokens.flatMap(storedFormsOf));
+  return [...tablesIn(checkpoint).values()].flatMap((table) =>
+    [...table.rows].flatMap(([id, row]) =>
+      Object.values(row).some((cell) => cell !== null && stored.has(cell)) ? { table, id, row } : [],
+    ),
+  );
 }
 
-/** The references in the rows that hold one of the tokens, or its hash. */
-function ownersOf(tokens: readonly string[], checkpoint: Checkpoint): readonly string[] {
-  const stored = new Set(formsOf(tokens));
+/** The references in the rows that hold one of the tokens. */
+export function ownersOf(tokens: readonly string[], checkpoint: Checkpoint): readonly string[] {
   const tables = [...tablesIn(checkpoint).values()];
-  return tables.flatMap((table) =>
-    [...table.rows.values()]
-      .filter((row) => Object.values(row).some((cell) => cell !== null && stored.has(cell)))
-      .flatMap((row) => Object.entries(row))
-      .flatMap(([column, cell]) => (cell !== null && isReference(tables, table, column, cell) ? cell : [])),
+  return rowsOf(tokens, checkpoint).flatMap(({ table, row }) =>
+    Object.entries(row).flatMap(([column, cell]) =>
+      cell !== null && isReference(tables, table, column, cell) ? cell : [],
+    ),
   );
 }
 

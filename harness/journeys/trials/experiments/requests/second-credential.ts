@@ -20,6 +20,7 @@ import { effectsOf } from "../../keys/second-request.ts";
 import type { Unplayed } from "../../keys/unplayed.ts";
 import { type Ownership, ownershipOf } from "./credential-rows.ts";
 import { storedUserIn, subjectIn } from "./credentials.ts";
+import { mayScopeByCredential } from "./fixed-credential.ts";
 import { type Issue, issuesOf, withTokens } from "./issuers.ts";
 import { effectAlone } from "./lone-effect.ts";
 import { nudged } from "./other-values.ts";
@@ -40,6 +41,7 @@ const UNTESTED = "no second credential was tried: the route that issues it is `u
 const NOT_ISSUED = `no second credential was tried: the request that issued the first one cannot be repeated. ${ADVICE}`;
 const NOT_ACCEPTED = `no second credential was tried: the service refuses the request with a new one. ${ADVICE}`;
 const NEW_USER = `no second credential was tried: the request that issues it may create another user. ${ADVICE}`;
+const FIXED = `no second credential was tried: the test has a fixed one, and the stored key may belong to it. ${ADVICE}, or send a second token of that user`;
 
 interface Reissued {
   readonly values: readonly string[];
@@ -48,7 +50,7 @@ interface Reissued {
 
 /**
  * Issues another credential after the request, and saves that state as the checkpoint `AFTER_SIGN_IN`. Returns the
- * request with the new credential, or why there is none. Returns neither if no request of the test issues a credential.
+ * request with the new credential, or why there is none. Returns neither if the key cannot depend on a credential.
  */
 export async function secondCredential(route: JourneyRoute): Promise<{ second?: FixedRequest; unplayed?: Unplayed }> {
   const known = route.requests.get(`${route.request.name} ${SECOND_CREDENTIAL}`);
@@ -60,7 +62,8 @@ export async function secondCredential(route: JourneyRoute): Promise<{ second?: 
     reasons.push(found);
   }
   const unplayed = reasons.find((reason) => reason !== ONE_CREDENTIAL) ?? reasons[0];
-  return unplayed === undefined ? {} : { unplayed };
+  if (unplayed !== undefined) return { unplayed };
+  return mayScopeByCredential(route.request) ? { unplayed: FIXED } : {};
 }
 
 /** Whether both credentials come from equal requests, and a repeat of that request signs in the same user again. */
