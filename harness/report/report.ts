@@ -138,6 +138,8 @@ export const reportSchema = z.strictObject({
   command: z.string(),
   /** The options that chose the run's routes and scenarios. `command` lacks them. */
   narrowedBy: z.string().optional(),
+  /** Set if `explore` made the report. `command` then repeats only single scenarios. */
+  explores: z.literal(true).optional(),
   /** The settings that `again` needs to repeat the run. Null if the history lacks them. */
   recipe: replaySettingsSchema.nullable(),
   race: race.nullable(),

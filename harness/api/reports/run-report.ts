@@ -124,6 +124,7 @@ function withoutSummary(judgement: Judgement, known: readonly KnownFile[] | unde
       ...new Set(judgement.scenarios.flatMap(({ notes }) => notes)),
     ],
     command: run?.command ?? "",
+    ...(run?.explores && { explores: true }),
     ...(run?.narrowedBy && { narrowedBy: run.narrowedBy }),
     recipe: run?.recipe ?? null,
     reconciliation: reconciledIn(judgement),

@@ -13,7 +13,7 @@ export function RunFooter({ report }: { report: Report }): VNode {
     Run: `${startedAt}, ${(durationMs / 1000).toFixed(1)} s, ${attempts} requests, seed ${seed}`,
     Contract: hasContract(report) && contract,
   };
-  return <Footer facts={facts} command={command && commandAgain(report)} version={version} />;
+  return <Footer facts={facts} command={command && !report.explores ? commandAgain(report) : ""} version={version} />;
 }
 
 export function Footer({ facts, command, version }: { facts: NamedFacts; command: string; version: string }): VNode {

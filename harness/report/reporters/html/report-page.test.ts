@@ -10,6 +10,7 @@ import { judge } from "../../../operations/judge/judge.ts";
 import { excerptsOf } from "../../../operations/report/failures/make-excerpt.ts";
 import { documentOf } from "./document.tsx";
 import { Repair } from "./failures/repair.tsx";
+import { RunFooter } from "./footer.tsx";
 import { htmlReport } from "./report-page.tsx";
 
 function pageOf(sketch: HistorySketch): string {
@@ -31,6 +32,13 @@ test("a page names the harm, the requests that raced, the repair, and the comman
   expect(page).toContain("Repair: let only one of several concurrent duplicates do the work");
   expect(page).toContain("idemproof run --seed 1 --only tested");
   expect(page).toContain('id="at-most-one-effect.1"');
+});
+
+test("the page of `explore` does not offer `run` as its repeat", () => {
+  const report = reportOf(judge(historyOf(twice().events()), invariants));
+  const footerOf = (one: typeof report): string => renderToString(h(RunFooter, { report: one }));
+  expect(footerOf(report)).toContain("idemproof run --seed 1");
+  expect(footerOf({ ...report, explores: true })).not.toContain("idemproof run");
 });
 
 test("a repair without facts has no empty line for its evidence", () => {
