@@ -26,4 +26,6 @@ export interface LearnedPlace extends StatementPlace {
   readonly name: string;
   /** The position, from 1, among the request's statements with this name. */
   readonly pass: number;
+  /** Set if the statement always names its request. An equal statement that names none is then a job's. */
+  readonly needsOwner?: true;
 }

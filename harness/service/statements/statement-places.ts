@@ -18,9 +18,13 @@ export function placesOf({ first, second, idle }: Sightings): readonly LearnedPl
   const [earlier, candidates] = [candidatesIn(first), candidatesIn(second)];
   // The samples cannot be compared if the first request was refused.
   const isComparable = earlier.some(({ isOwn }) => isOwn);
-  return candidates.filter((place) => {
+  return candidates.flatMap((place): LearnedPlace | [] => {
+    const ownIn = (all: readonly LearnedPlace[]) => all.filter(({ isOwn, name }) => isOwn && name === place.name);
+    const ownPass = ownIn(candidates).indexOf(place) + 1;
+    if (place.isOwn && ownPass <= ownIn(earlier).length) return { ...place, pass: ownPass, needsOwner: true };
     const recurs = earlier.some(({ name, pass }) => name === place.name && pass === place.pass);
-    return place.isOwn ? recurs || !isComparable : recurs && !idle.some((one) => placeName(one) === place.name);
+    const isIdle = idle.some((one) => placeName(one) === place.name);
+    return (place.isOwn ? recurs || !isComparable : recurs && !isIdle) ? place : [];
   });
 }
 

@@ -44,7 +44,8 @@ export class StatementStrike {
     const place = this.#aim?.place;
     const isLoss = this.#fault === "reply-lost";
     if (this.#hit !== null || place === undefined || position !== (isLoss ? "after" : "before")) return null;
-    if ((owner !== null && owner !== this.#aim?.owner) || !step.faults?.length) return null;
+    const isForeign = owner === null ? place.needsOwner : owner !== this.#aim?.owner;
+    if (isForeign || !step.faults?.length) return null;
     if (placeName({ name, statement: step.statement }) !== place.name) return null;
     this.#passes += 1;
     if (this.#passes < place.pass || !step.faults.includes(this.#fault)) return null;
