@@ -22,6 +22,7 @@ import { sqliteFileOf } from "./databases/sqlite-file.ts";
 import { withDocuments } from "./dependency-documents.ts";
 import type { EnvironmentOptions } from "./environment-options.ts";
 import { LineHook } from "./hooks/line-hook.ts";
+import { UnmockedCalls } from "./hooks/unmocked-calls.ts";
 import { checkEnvironment } from "./machine/platform.ts";
 import { ownAddressesIn } from "./migration/stored-address.ts";
 import { freePort } from "./network/port.ts";
@@ -255,7 +256,10 @@ async function startTarget(
   const restarts: Restart[] = [];
   const controls = controlsOver(replicas, servers, start.redeploy?.env ?? null, paused, skewed, restarts);
   const namesOfReplicas = replicas.map((replica) => replica.names);
-  lineHook?.unmockedCalls.exempt([...namesOfReplicas, ...routed.map((one) => one.names)]);
+  const groups = () => [...replicas, ...beside.map(({ supervised }) => supervised)].map(({ process }) => process.pid);
+  // A mock counts the calls that it forwards.
+  const forwards = (servers.dependencies?.mocks ?? []).map((mock) => ({ url: mock.file.forward ?? "" }));
+  const known = [...namesOfReplicas, ...routed.map((one) => one.names), ...forwards];
   const commands = new Commands(reaper, { ...shared, start }, namesOfReplicas);
   const running = () =>
     [...replicas.filter((_, number) => !paused.has(number)), ...baseline]
@@ -319,9 +323,7 @@ async function startTarget(
       for (const replica of replicas) replica.useReadyOf(found);
     },
     cpuMs: (replica = 0) => (stack === null ? cpuMsOfGroup((replicas[replica] ?? replicas[0]).process.pid) : null),
-    ...(stack === null && {
-      groups: () => [...replicas, ...beside.map(({ supervised }) => supervised)].map(({ process }) => process.pid),
-    }),
+    ...(stack === null && { groups, unmockedCalls: new UnmockedCalls(lineHook?.portsFile, known, groups) }),
     ended: () => endedReplica(replicas) ?? endedReplica(baseline),
   };
 }

@@ -12,6 +12,7 @@ import type { ContainerFiles } from "./compose/container-files.ts";
 import { LockWaits } from "./databases/lock-waits.ts";
 import type { Failpoints } from "./failpoints.ts";
 import type { LineHook } from "./hooks/line-hook.ts";
+import type { UnmockedCalls } from "./hooks/unmocked-calls.ts";
 import type { Dependencies } from "./mocks/dependencies.ts";
 import type { Processor } from "./mocks/running-processor.ts";
 import type { Supervision } from "./process/supervision.ts";
@@ -79,6 +80,8 @@ export interface RunningTarget {
    * false`.
    */
   readonly hookLines?: () => Promise<LineHook>;
+  /** Absent if `folder` is absent. */
+  readonly unmockedCalls?: UnmockedCalls;
   /** What `${name}` stands for in this environment, such as `scratch` and `postgres.port`. */
   readonly names: Readonly<Record<string, string>>;
   /** Connects to the environment's databases, to ask which session blocks which. */

@@ -1,17 +1,19 @@
 /**
- * A test service that starts two further HTTP servers of its own. With the argument `test`, it is its own smoke test.
+ * A test service that starts further servers of its own. With the argument `test`, it is its own smoke test.
  *
- * - `POST /charges` calls a stand-in for its provider.
+ * - `POST /charges` calls a stand-in for its provider, even in a repeat. `POST /deposits` passes its key on.
+ * - `POST /quotes` only reads there. With `POLL_MS`, a timer does so too.
+ * - `POST /transfers` writes to a stand-in over an open TCP connection, which no hook sees.
  * - `POST /orders` is forwarded to a worker. `POST /refunds` calls the service itself, and a mock.
  * - `POST /payouts` hashes the URL of its provider into its key. `POST /grants` hashes its own port, which is a defect.
  */
 import { createHash, randomUUID } from "node:crypto";
 import { once } from "node:events";
 import { createServer, type RequestListener } from "node:http";
-import type { AddressInfo } from "node:net";
+import { type AddressInfo, connect, createServer as createTcpServer } from "node:net";
 import pg from "pg";
 
-const { BANK_URL = "", DATABASE_URL, IDEMPROOF_URL, PORT = "", ROUTES = "" } = process.env;
+const { BANK_URL = "", DATABASE_URL, IDEMPROOF_URL, POLL_MS, PORT = "", ROUTES = "" } = process.env;
 const SALTS: Readonly<Record<string, string>> = { "/payouts": BANK_URL, "/grants": PORT };
 const pool = new pg.Pool({ connectionString: DATABASE_URL }).on("error", console.error);
 const BOOK = `with fresh as (insert into requests values ($1) on conflict do nothing returning key)
@@ -46,11 +48,18 @@ async function serve(): Promise<void> {
     create table if not exists requests (key text primary key);
     create table if not exists bookings (id serial primary key, amount int)`);
   const standIn = await listen(handling(async () => 200));
+  if (POLL_MS) setInterval(() => call(`${standIn}/events`).catch(console.error), Number(POLL_MS));
+  const ledger = createTcpServer((socket) => socket.resume()).listen(0, "127.0.0.1");
+  await once(ledger, "listening");
+  const link = connect((ledger.address() as AddressInfo).port, "127.0.0.1");
   const worker = await listen(handling(async (path, method, key) => (method === "POST" ? book(path, key) : 404)));
   const front = handling(async (path, method, key) => {
     if (path.startsWith("/orders")) return call(worker + path, method, key);
     if (method !== "POST") return path === "/health" ? 200 : 404;
-    if (path === "/charges") await call(standIn, "POST", key);
+    if (path === "/charges") await call(`${standIn}/v1/charges`, "POST");
+    if (path === "/deposits") await call(`${standIn}/v1/charges`, "POST", key);
+    if (path === "/quotes") await call(`${standIn}/rates`);
+    if (path === "/transfers") link.write("500");
     if (path === "/refunds") await Promise.all([call(`http://127.0.0.1:${PORT}/health`), call(`${BANK_URL}/limits`)]);
     return book(path, key);
   });

@@ -12,7 +12,7 @@ import { followsFromRace } from "../../report/same-race.ts";
 import { isProved } from "../judge/route-defects.ts";
 import { recordsOfRepeat, routeNotes } from "../judge/route-notes.ts";
 import { maskedIn, rolesIn } from "../judge/route-roles.ts";
-import { cellsOf, racesWith, routeObstacles, snapshotObstacles } from "../judge/scorecard.ts";
+import { cellsOf, racesWith, routeObstacles, snapshotObstacles, UNCOUNTED } from "../judge/scorecard.ts";
 import { withPartners } from "./race-partners.ts";
 import { doubtsOf, reportedTrialsOf, tablesWrittenBy } from "./reported-trials.ts";
 
@@ -60,7 +60,8 @@ function asPartner(cell: ScoreCell, { facts }: RouteGroup, all: readonly RouteGr
     );
   const isDecided = cell.state === "fail" || cell.state === "undecided";
   const trials = isDecided ? cell.trials : [...cell.trials, ...theirs.flatMap((one) => one.trials)];
-  return withCandidates({ ...cell, trials }, candidates);
+  const isUncounted = facts.hasUncountedEffects && candidates.some(({ state }) => state === "passed");
+  return withCandidates({ ...cell, trials }, isUncounted ? [...candidates, UNCOUNTED] : candidates);
 }
 
 /** Withdraws a route's pass for races if it took part in the failed race of another route. */

@@ -234,3 +234,12 @@ test.for([
     expect(question?.text).toMatch(/If you intend that, set `A: its value` in a.routes.yaml$/);
   },
 );
+
+test("a route with uncounted effects loses its ticks, but neither its pass nor its impossible cells", () => {
+  const once = [row("orders", { total: "5" })];
+  const trials = PLAYED.map((situation) => trial(situation, once));
+  expect(judged(route(once, trials)).ticks).toEqual(PLAYED);
+  const { ticks, cells, routes } = judged(route(once, trials, { hasUncountedEffects: true }));
+  expect([ticks, routes[0]?.result]).toEqual([[], "pass"]);
+  expect(cells.filter(({ state }) => state === "impossible")).toHaveLength(OTHERS.length);
+});

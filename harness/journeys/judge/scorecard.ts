@@ -37,6 +37,12 @@ const NOT_PROVED = "it writes nothing that counts as an effect";
 /** This message names no route, so the report prints it once for all unfinished routes. */
 const UNFINISHED = "the run ended before its last trial. The scorecard says which trials each route has had";
 
+/** Keeps each cell of a route that `hasUncountedEffects` from passing. */
+export const UNCOUNTED = openCandidate(
+  "a count of the calls that reach no mock",
+  "a call to a server that is no mock was not counted, so a doubled or lost one may pass. Add a mock to `dependencies`, and pass its address in `start.env`",
+);
+
 /** What the run's history says about one candidate: a trial that the scorecard needs, whether it was played or not. */
 interface Evidence extends Omit<TrialResult, "state"> {
   readonly id: string;
@@ -65,6 +71,7 @@ export function cellsOf(group: RouteGroup): ScoreCell[] {
     return withCandidates({ situation, ...(trialsLeft && { trialsLeft }), trials }, [
       ...own.map(candidateOf),
       ...(doubt ? [openCandidate("a comparison of all effects", doubt, obstacle !== undefined)] : []),
+      ...(hasPassed && group.facts.hasUncountedEffects ? [UNCOUNTED] : []),
     ]);
   });
 }

@@ -1,4 +1,5 @@
 import type { ItemWork } from "../../model/run/batch.ts";
+import type { UnmockedCall } from "../../service/hooks/unmocked-calls.ts";
 import { ResultFields } from "./responses/result-fields.ts";
 import { QUIET_MS } from "./service/waits.ts";
 
@@ -38,8 +39,8 @@ export class Learnt {
    * through the same database proxy.
    */
   hasUnknownWorker = false;
-  /** True if the request or its job calls an HTTP server that is no mock, so that no trial can make that call fail. */
-  callsWithoutMock = false;
+  /** The calls of the request or its job to servers that are no mocks. No trial can count them, or make them fail. */
+  unmockedCalls: readonly UnmockedCall[] = [];
   /** Set once an experiment has shown that the request is a batch. */
   itemWork: ItemWork | undefined;
 }

@@ -128,6 +128,8 @@ export interface RouteFacts {
   readonly oldCells?: readonly SituationId[];
   /** With `--against`: an obstacle that the base has too. It does not block, but prevents a `✓`. Never stored. */
   readonly oldObstacle?: string;
+  /** The route calls a server that is no mock, and may write there. That does not block, but prevents a `✓`. */
+  readonly hasUncountedEffects?: true;
   /** The routes of an in-process test suite that got no trial. Stored only with the journey's first route. */
   readonly suiteGaps?: readonly RouteGap[];
   /**

@@ -22,7 +22,6 @@ import { CoverageLog } from "./coverage-log.ts";
 import { type LineNote, notesIn, senderName } from "./line-notes.ts";
 import { RouterLists } from "./router-lists.ts";
 import { TimerSockets } from "./timer-sockets.ts";
-import { UnmockedCalls } from "./unmocked-calls.ts";
 
 const PREFIX = "idemproof-lines-";
 /** The size limit of the hook's output file, so that a service that polls in a tight loop cannot fill the disk. */
@@ -40,7 +39,8 @@ export class LineHook implements Disposable {
   coverage: CoverageLog | undefined;
   readonly timers: TimerSockets;
   readonly routers: RouterLists;
-  readonly unmockedCalls: UnmockedCalls;
+  /** The file for `UnmockedCalls`. */
+  readonly portsFile: string;
   readonly #reaper: Reaper;
   readonly #directory: string;
   readonly #roots: readonly string[];
@@ -74,7 +74,7 @@ export class LineHook implements Disposable {
     this.root = repositoryOf(original) ?? original;
     this.timers = new TimerSockets(join(directory, "timers"));
     this.routers = new RouterLists(join(directory, "routes"));
-    this.unmockedCalls = new UnmockedCalls(join(directory, "ports"));
+    this.portsFile = join(directory, "ports");
     this.#reaper = reaper;
     this.#directory = directory;
     this.#roots = [join(base, this.root, "/"), join(this.root, "/")];
@@ -169,7 +169,7 @@ export class LineHook implements Disposable {
     return {
       IDEMPROOF_LINES: JSON.stringify({
         ...settings,
-        ports: this.unmockedCalls.file,
+        ports: this.portsFile,
         coverage: this.coverage?.folder,
         newCalls: this.#watchedCalls && this.#callsFolder,
         timers: name === "" ? undefined : this.timers.folder,

@@ -42,9 +42,9 @@ export function groupOf(id: number): number {
   return Number(statOf(String(id))[2]);
 }
 
-/** The members of a process group, and all their descendants. */
-export function treeOf(group: number): readonly number[] {
-  return withDescendants(membersOf(group).map(Number));
+/** The members of process groups, and all their descendants. */
+export function treeOf(...groups: readonly number[]): readonly number[] {
+  return withDescendants(membersOf(...groups).map(Number));
 }
 
 /** The processes of `treeOf`, without zombies, and without the shells that only wait for their children. */
@@ -61,8 +61,8 @@ function withDescendants(pids: readonly number[]): readonly number[] {
   return [...tree];
 }
 
-function membersOf(group: number): readonly string[] {
-  return idsIn("/proc").filter((pid) => Number(statOf(pid)[2]) === group);
+function membersOf(...groups: readonly number[]): readonly string[] {
+  return idsIn("/proc").filter((pid) => groups.includes(Number(statOf(pid)[2])));
 }
 
 /** The numbered entries of a folder in `/proc`: processes, threads, or descriptors. */

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { blindGaps, blindObstacles } from "../../../journeys/trials/schedule/blind-routes.ts";
+import { blindGaps, blindObstacles, hasUncountedEffects } from "../../../journeys/trials/schedule/blind-routes.ts";
 import { standInRoute } from "./stand-in-route.ts";
 
 test.for<[string, string[], string[], string?]>([
@@ -23,4 +23,11 @@ test("the kill of an unknown worker stays open", () => {
     blindGaps(standInRoute({ learnt: { hasUnknownWorker } }).route.run),
   );
   expect(gaps).toMatchObject([[{ situation: "crash", kind: "limit" }], []]);
+});
+
+test("a call without a mock may have an effect, unless a hook has seen that it reads", () => {
+  const results = ["GET /rates", "PUT /plans/*", "port 4100"].map((route) =>
+    hasUncountedEffects(standInRoute({ learnt: { unmockedCalls: [{ route }] } }).route.run),
+  );
+  expect(results).toEqual([false, true, true]);
 });

@@ -120,6 +120,7 @@ export function standInRoute(sketch: Sketch, situation = "") {
       replicas: 1,
       quietMs: 0,
       keptTimes: new Set(),
+      unmockedCalls: [],
       varyingFields: new Set(),
       results: { watched: [], traces: [], unstoredIn: () => [] },
       ...sketch.learnt,

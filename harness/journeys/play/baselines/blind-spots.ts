@@ -8,6 +8,7 @@ import { onceFor } from "../../../core/once-for.ts";
 import { sendOnce } from "../../../http/burst/send-once.ts";
 import { baseNameOf, isInRedis } from "../../../model/run/writes.ts";
 import { isSecretHeader } from "../../../model/text/secret-names.ts";
+import type { UnmockedCall } from "../../../service/hooks/unmocked-calls.ts";
 import type { RunningTarget } from "../../../service/running-target.ts";
 import { UNKNOWN_CATALOGUE } from "../../../service/store-proxy/catalogue.ts";
 import type { UnseenWrite } from "../learnt.ts";
@@ -21,12 +22,13 @@ export interface Reading {
   readonly checkpoint: Checkpoint;
 }
 
-/** How many HTTP calls of a play reached neither a mock nor a replica, and for how long they were counted. */
+/** The calls of a play that reached neither a mock nor a replica, and for how long they were watched. */
 interface Unmocked {
-  readonly count: number;
+  readonly calls: readonly UnmockedCall[];
   readonly ms: number;
 }
 
+const NO_ROUTE = "/no/such/route";
 const NO_ROUTE_TIMEOUT_MS = 2_000;
 
 /** Each database's catalogue of views and triggers. The result is empty if the database user may not read it. */
@@ -80,23 +82,46 @@ export async function confirmedWrites(
 }
 
 /**
- * Whether the route's own work calls a server that is no mock. A request to an unknown path shows the other calls: those
- * of a proxy in front of the service's workers, of telemetry, and of timers.
+ * Lists the calls of the route's own work to servers that are no mocks. A request to an unknown path shows the other
+ * calls: those of a proxy in front of the service's workers, of telemetry, and of timers.
  */
-export async function callsWithoutMock(setting: PlaySetting, plays: readonly Unmocked[]): Promise<boolean> {
-  const { service, target, requests } = setting;
-  const [least, [url]] = [Math.min(...plays.map(({ count }) => count)), service.running.urls];
-  if (least === 0 || url === undefined) return false;
-  const { request } = requests.main;
-  const path = request.path.replace(/\/?(\?.*)?$/, "/no/such/route");
+export async function callsWithoutMock(
+  { service, target, requests }: PlaySetting,
+  plays: readonly Unmocked[],
+): Promise<readonly UnmockedCall[]> {
+  const [{ request }, [url]] = [requests.main, service.running.urls];
+  if (plays.some(({ calls }) => calls.length === 0) || url === undefined) return [];
+  const path = request.path.replace(/\/?(\?.*)?$/, NO_ROUTE);
   const headers = Object.fromEntries(Object.entries(request.headers).filter(([name]) => isSecretHeader(name)));
   const options = { timeoutMs: NO_ROUTE_TIMEOUT_MS, signal: service.signal };
-  using calls = service.running.lineHook?.unmockedCalls.watch();
+  using others = await service.running.unmockedCalls?.watch();
+  const own = () => ownCalls(plays, others?.list() ?? [], request.method);
   await target.gate.asking(() => sendOnce(url, { method: "GET", path, headers, body: "" }, options));
   // Wait as long as all plays together, so that a timer which fired in each of them fires again.
   const ms = plays.reduce((sum, one) => sum + one.ms, 0);
-  await sleep(ms, undefined, { signal: service.signal });
-  return (calls?.count() ?? 0) < least;
+  if (own().length > 0) await sleep(ms, undefined, { signal: service.signal });
+  return own();
+}
+
+/** Takes the `others` from the calls of each play. The result is empty unless each play keeps some. */
+export function ownCalls(
+  plays: readonly Pick<Unmocked, "calls">[],
+  others: readonly UnmockedCall[],
+  method: string,
+): readonly UnmockedCall[] {
+  const plain = (route: string): string => route.replace(NO_ROUTE, "").replace(/\/$/, "");
+  // A proxy forwards the route's own request with the route's method.
+  const forwarded = others.flatMap(({ route }) => (route.includes(NO_ROUTE) ? route.replace(/^GET/, method) : []));
+  const usual = [...forwarded, ...others.map(({ route }) => route).filter((one) => !forwarded.includes(one))];
+  const rests = plays.map(({ calls }) => {
+    const rest = [...calls];
+    for (const route of usual) {
+      const at = rest.findIndex((one) => plain(one.route) === plain(route));
+      if (at >= 0) rest.splice(at, 1);
+    }
+    return rest;
+  });
+  return rests.some((rest) => rest.length === 0) ? [] : rests.flat();
 }
 
 export function unseenInWords({ store, place }: UnseenWrite): string {

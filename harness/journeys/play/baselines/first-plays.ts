@@ -110,7 +110,7 @@ export async function playFirst(setting: RouteSetting, { ends, lateMs, steps }: 
   learnt.hasUnknownWorker = first.isPolled && learnt.replicas > 1 && sharesOneProxy(service.running);
   const thirdPlay = async () => (await playUntil(setting, [requests.main.name], changes, lateMs)).unseen;
   learnt.unseenWrites = await confirmedWrites(first.unseen, second.unseen, thirdPlay);
-  learnt.callsWithoutMock = await callsWithoutMock(setting, [first.unmocked, second.unmocked]);
+  learnt.unmockedCalls = await callsWithoutMock(setting, [first.unmocked, second.unmocked]);
   return { result: "equal", isWhole };
 }
 
@@ -128,7 +128,7 @@ async function playUntil(
     skipsIds,
   });
   using _ = isTraced ? PlayLines.of(setting.service)?.during(play.trial.marker) : undefined;
-  using calls = setting.service.running.lineHook?.unmockedCalls.watch();
+  using calls = await setting.service.running.unmockedCalls?.watch();
   const readings: Reading[] = [{ at: beganAt, checkpoint: play.base }];
   play.onLook = (at, checkpoint) => readings.push({ at, checkpoint });
   for (const member of sequence) await play.send([member], 0);
@@ -162,7 +162,7 @@ async function playUntil(
   const isPolled = gate.job.worker !== undefined;
   const [timeline, points] = [[...gate.timeline], [...gate.observed]];
   play.onLook = undefined;
-  const unmocked = { count: calls?.count() ?? 0, ms: Date.now() - play.base.atMs };
+  const unmocked = { calls: calls?.list() ?? [], ms: Date.now() - play.base.atMs };
   const unseen = await unseenWritesIn(setting, readings);
   return { play, atOnce, isPolled, unobservedMs, timeline, points, unmocked, unseen };
 }

@@ -20,7 +20,7 @@ const UNMOCKED_CALL: CellGap = {
   kind: "limit",
   candidate: "an error in a call that reaches no mock",
   reason:
-    "it calls an HTTP server that is no mock, so that call never failed. Add a mock to `dependencies`, and pass its address in `start.env`",
+    "it calls a server that is no mock, so that call never failed. Add a mock to `dependencies`, and pass its address in `start.env`",
 };
 
 const ONE_REPLICA: CellGap = {
@@ -41,10 +41,15 @@ export function blindObstacles({ setting, facts }: RouteRun): readonly string[] 
   return unseen && facts.answer !== "untested" ? [unseenInWords(unseen)] : [];
 }
 
+/** Whether a call without a mock may have an effect. One that no hook saw has no method, so it may have one. */
+export function hasUncountedEffects({ setting }: RouteRun): boolean {
+  return setting.learnt.unmockedCalls.some(({ route }) => !/^(GET|HEAD|OPTIONS) /.test(route));
+}
+
 export function blindGaps({ setting: { learnt, target, requests } }: RouteRun): readonly CellGap[] {
   return [
     ...(learnt.hasUnknownWorker ? [UNKNOWN_WORKER] : []),
-    ...(learnt.callsWithoutMock ? [UNMOCKED_CALL] : []),
+    ...(learnt.unmockedCalls.length > 0 ? [UNMOCKED_CALL] : []),
     ...(target.origin.pinnedRoutes.has(requests.main.route) ? [ONE_REPLICA] : []),
   ];
 }

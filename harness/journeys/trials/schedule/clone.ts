@@ -105,8 +105,8 @@ export class Clone {
 /** Copies what the first environment knows about a route. Before any trial, the clone must reproduce a baseline. */
 function clonedSetting({ name, requests, plays, learnt, baselines }: RouteSetting, own: Copy): RouteSetting {
   const clone = new RouteSetting(own, requests.main, plays.checkpointOf(undefined));
-  const { keptTimes, replicas, quietMs, varyingFields, results } = learnt;
-  Object.assign(clone.learnt, { keptTimes, replicas, quietMs, varyingFields, results });
+  const { keptTimes, replicas, quietMs, varyingFields, results, unmockedCalls } = learnt;
+  Object.assign(clone.learnt, { keptTimes, replicas, quietMs, varyingFields, results, unmockedCalls });
   Object.assign(clone.plays, { restoring: plays.restoring, isInstallerOrSignIn: plays.isInstallerOrSignIn });
   clone.requests.set(name, requests.named(name));
   clone.baselines.takeOver(baselines);

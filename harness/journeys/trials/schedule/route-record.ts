@@ -13,7 +13,7 @@ import type { JourneyRequest } from "../../record/journey-requests.ts";
 import { listedCalls } from "../../record/suite/suite-gaps.ts";
 import type { JourneyRoute } from "../journey-route.ts";
 import { withScripts } from "../replay/trial-scripts.ts";
-import { blindGaps, blindObstacles } from "./blind-routes.ts";
+import { blindGaps, blindObstacles, hasUncountedEffects } from "./blind-routes.ts";
 import { leftMsOf } from "./cell-count.ts";
 import type { JourneyRun } from "./journey-run.ts";
 import { failedJobCells, gapInWords, unfinishedCells } from "./open-cells.ts";
@@ -94,6 +94,7 @@ export function recordOf(
       ...(route.request.dueAfter && {
         dueAfter: `${route.request.dueAfter.words} after ${[route.request.dueAfter.request, ...route.request.dueAfter.steps].join(", then ")}`,
       }),
+      ...(hasUncountedEffects(run) && { hasUncountedEffects: true }),
       ...(key && { key }),
       ...journey.target.rights.facts,
       ...(journey.needsFixedIds && { needsFixedIds: true }),

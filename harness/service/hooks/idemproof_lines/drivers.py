@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import functools
-from typing import Any, Callable
+from typing import Any, Callable, Iterable
 
 from .notes import note, text_of
 
@@ -36,6 +36,12 @@ def first_argument(self: object, text: object, *_: object, **__: object) -> obje
 def request_line(self: object, method: str, url: object, *_: object, **__: object) -> str:
     """Read a text such as `POST /charges` from the arguments of an HTTP client."""
     return f"{method.upper()} {url}"
+
+
+def peer_line(address: Any, method: object, path: object, headers: Iterable[Any]) -> str:
+    """Describe a call by the port of its server, its method, its path, and its idempotency key."""
+    key = next((value for name, value in headers if "idempoten" in text_of(name).lower()), "")
+    return " ".join(map(text_of, (address[1], method, path, key)))
 
 
 def patch_psycopg(module: Any) -> None:
@@ -115,18 +121,40 @@ def patch_httpx(module: Any) -> None:
 
 def patch_httpcore(module: Any) -> None:
     """Note the servers that HTTPX reaches."""
+
+    def peer(self: Any, request: Any) -> str:
+        address = self._network_stream.get_extra_info("server_addr")
+        return peer_line(address, request.method, request.url.target, request.headers)
+
     senders = {module.HTTP11Connection: "handle_request", module.AsyncHTTP11Connection: "handle_async_request"}
     for owner, method in senders.items():
-        note_before(owner, method, "peer", lambda self, _: self._network_stream.get_extra_info("server_addr"))
+        note_before(owner, method, "peer", peer)
 
 
 def patch_http_client(module: Any) -> None:
     """Note the calls of the standard library, on which urllib3 and Requests build."""
+
+    def keep_head(self: Any, *args: Any, **kwargs: Any) -> Any:
+        self._idemproof_head = list(getattr(self, "_buffer", ()))
+        return end_headers(self, *args, **kwargs)
+
+    def peer(self: Any) -> str:
+        first, *headers = self._idemproof_head
+        method, path, _ = first.split()
+        return peer_line(self.sock.getpeername(), method, path, (one.split(b": ", 1) for one in headers))
+
+    end_headers = module.HTTPConnection.endheaders
+    module.HTTPConnection.endheaders = functools.wraps(end_headers)(keep_head)
     note_before(module.HTTPConnection, "putrequest", "call", request_line)
-    note_before(module.HTTPConnection, "getresponse", "peer", lambda self: self.sock.getpeername())
+    note_before(module.HTTPConnection, "getresponse", "peer", peer)
 
 
 def patch_aiohttp(module: Any) -> None:
     """Note the calls of aiohttp."""
+
+    def peer(self: Any, link: Any) -> str:
+        address = link.transport.get_extra_info("peername")
+        return peer_line(address, self.method, self.url.raw_path, self.request_info.headers.items())
+
     note_before(module.ClientSession, "_request", "call", request_line)
-    note_before(module.ClientResponse, "start", "peer", lambda _, link: link.transport.get_extra_info("peername"))
+    note_before(module.ClientResponse, "start", "peer", peer)

@@ -18,9 +18,10 @@ CLOCK = time.CLOCK_MONOTONIC_RAW if sys.platform == "darwin" else time.CLOCK_MON
 def note(kind: str, read: Callable[[], Any]) -> None:
     """Note a statement or a call with its lines. `read` returns its text, and runs only while the hook is on."""
     if kind == "peer":
-        # `read` returns the address of an HTTP server. `unmocked-calls.ts` reads its port from another file.
+        # `read` describes an HTTP call that has reached its server. `unmocked-calls.ts` reads it from another file.
         with contextlib.suppress(Exception):
-            append(SETTINGS["ports"], str(read()[1]))
+            if os.access(SETTINGS["ports"], os.F_OK):
+                append(SETTINGS["ports"], read())
     elif is_on():
         # An unknown release of a driver gives no lines, and must still work.
         with contextlib.suppress(Exception):

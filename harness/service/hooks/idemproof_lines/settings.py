@@ -17,7 +17,7 @@ if TYPE_CHECKING:
         bytesMax: int
         # The file that the hook creates at its start.
         loaded: str
-        # The file for the ports that HTTP calls reach. It exists only while Idemproof counts them.
+        # The file for the HTTP calls that reach a server. It exists only while Idemproof counts them.
         ports: str
         # The folder for the logs of coverage. Only `run --since` has one.
         coverage: str

@@ -19,6 +19,8 @@ const schedulers: import("./schedulers.cts").Exports = require("./schedulers.cjs
 const sqlite: import("./sqlite.cts").Exports = require("./sqlite.cjs");
 const { keepTimers }: import("./timers.cts").Exports = require("./timers.cjs");
 
+type Fields = import("./patch.cts").Fields;
+
 const PATCHES = [
   ...DRIVERS,
   ...sqlite.DRIVERS,
@@ -45,8 +47,14 @@ safely(() => settings.coverage && reportCoverage(settings.coverage));
 modules.syncBuiltinESMExports();
 const listeners: Record<string, (message: unknown) => void> = {
   "undici:request:create": (message) => noteCall((message as { request: unknown }).request),
-  "undici:client:sendHeaders": (message) => notePort((message as { socket?: object }).socket),
-  "http.client.response.finish": (message) => notePort((message as { response: { socket?: object } }).response.socket),
+  "undici:client:sendHeaders": (message) => {
+    const { socket, request, headers } = message as Fields;
+    notePort(socket, request, headers);
+  },
+  "http.client.response.finish": (message) => {
+    const { request, response } = message as { request: Fields; response: Fields };
+    notePort(response["socket"], request, request["_header"]);
+  },
   // Check the switch when a request starts, so that its promises are tracked before its first statement.
   "http.server.request.start": () => {
     isOn();

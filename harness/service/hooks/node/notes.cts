@@ -4,9 +4,10 @@
  */
 const fs: typeof import("node:fs") = require("node:fs");
 const { follow, originNow }: import("./origins.cts").Exports = require("./origins.cjs");
-const { safely }: import("./patch.cts").Exports = require("./patch.cjs");
+const { safely, textOf }: import("./patch.cts").Exports = require("./patch.cjs");
 const { settings }: import("./project-lines.cts").Exports = require("./project-lines.cjs");
 
+const KEY_HEADER = /^[\w-]*idempoten[\w-]*: *(.*)/im;
 // Keep the real clock, because the service may install fake timers later.
 const nanosNow = process.hrtime.bigint;
 
@@ -36,9 +37,16 @@ function write(entry: object): void {
   safely(() => append(settings.notes, JSON.stringify({ ...entry, sender: settings.sender, pid: process.pid })));
 }
 
-/** Notes the port of the server that an HTTP call has reached. `../unmocked-calls.ts` reads it. */
-function notePort(socket: { readonly remotePort?: number } | undefined): void {
-  safely(() => fs.existsSync(settings.ports) && append(settings.ports, `${socket?.remotePort ?? ""}`));
+/** Notes an HTTP call that has reached its server. `../unmocked-calls.ts` reads it. */
+function notePort(socket: unknown, request: unknown, head: unknown): void {
+  safely(() => {
+    if (!fs.existsSync(settings.ports)) return;
+    const [, key = ""] = KEY_HEADER.exec(String(head)) ?? [];
+    append(
+      settings.ports,
+      [textOf(socket, "remotePort"), textOf(request, "method"), textOf(request, "path"), key].join(" "),
+    );
+  });
 }
 
 function append(path: string, line: string): void {

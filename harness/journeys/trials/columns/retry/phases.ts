@@ -17,6 +17,7 @@ import { tryRepeat } from "./repeats.ts";
 import { trySecondOperation } from "./second-operation.ts";
 import { tryRetriesInStates } from "./state-retries.ts";
 import { tryStates } from "./state-trials.ts";
+import { noteUnmockedRepeats } from "./unmocked-repeats.ts";
 
 /** The title of the phase that sends a request twice. It runs first, because its failure explains most later ones. */
 export const REPEATS = "repeats";
@@ -24,7 +25,11 @@ export const REPEATS = "repeats";
 export const RETRY: CellList["phases"] = [
   {
     title: REPEATS,
-    play: (route) => noteRepeatLines(route).then(() => tryRepeat(route)),
+    play: async (route) => {
+      await noteRepeatLines(route);
+      await noteUnmockedRepeats(route);
+      await tryRepeat(route);
+    },
     size: () => 1,
     isBasic: true,
     needsFirstEnvironment: true,
