@@ -1,9 +1,9 @@
 import { expect, test } from "vitest";
 import { isSentAgain, writesAmong } from "./unmocked-repeats.ts";
 
-test("reads, checks, unknown calls, and forwarded requests may be repeated", () => {
-  const writes = ["POST /v1/charges", "POST /", "PATCH /stock/*"];
-  const others = ["GET /rates", "PUT /plans/*", "POST /oauth/token", "port 4100", "POST /orders/*/pay"];
+test("reads, unknown calls, and forwarded requests may be repeated", () => {
+  const writes = ["POST /v1/charges", "POST /authorize", "POST /", "PATCH /stock/*"];
+  const others = ["GET /rates", "PUT /plans/*", "port 4100", "POST /orders/*/pay"];
   const calls = [...writes, ...others, ...writes].map((route) => ({ route }));
   expect(writesAmong(calls, "POST /api/orders/{id}/pay")).toEqual(writes);
 });

@@ -5,10 +5,6 @@ import { sequenceTrial } from "../../../plans/route-plans.ts";
 import { POLL_MS_MAX } from "../../../play/background/polls.ts";
 import type { JourneyRoute } from "../../journey-route.ts";
 
-/** Matches a route whose last word suggests a lookup or a log, which a correct repeat may call again. */
-const HARMLESS =
-  /(auth|authori[sz]e|authenticate|allow|check|verify|validate|introspect|token|lookup|search|query|graphql|log|metric|trace)s?\/?$/i;
-
 export async function noteUnmockedRepeats(route: JourneyRoute): Promise<void> {
   const { run, name, target, learnt, service, plays, requests } = route;
   const { onceBy, route: own } = requests.main;
@@ -36,7 +32,7 @@ export function writesAmong(calls: readonly UnmockedCall[], own: string): readon
   const wordsOf = (route: string): string => route.replace(/^\S+ |\/[:{*][^/]*/g, "");
   const mayForward = (route: string): boolean => wordsOf(route) !== "/" && wordsOf(own).endsWith(wordsOf(route));
   const routes = new Set(calls.map(({ route }) => route));
-  return [...routes].filter((route) => /^(POST|PATCH) /.test(route) && !HARMLESS.test(route) && !mayForward(route));
+  return [...routes].filter((route) => /^(POST|PATCH) /.test(route) && !mayForward(route));
 }
 
 /** Whether the repeat makes all calls to this route again. The server can recognise one that has its earlier key. */
