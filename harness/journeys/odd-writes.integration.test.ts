@@ -1,3 +1,4 @@
+import { join } from "node:path";
 import { expect, test } from "vitest";
 import { idemproof } from "../dev/testing/command.ts";
 import { studioTarget } from "../dev/testing/studio-target.ts";
@@ -16,4 +17,23 @@ test.each([
   const directory = await temporaryFiles({ "target.yaml": target });
   const { code, stdout, stderr } = await idemproof(["run", "target.yaml", "--quick", "--only", only], { directory });
   expect([code, stdout], stdout + stderr).toEqual([expected, expect.stringContaining(text)]);
+});
+
+async function runTraceless(store: Readonly<Record<string, string>>) {
+  const command = `exec node ${join(import.meta.dirname, "../dev/testing/traceless-server.js")}`;
+  const start = { command, env: { PORT: "${port}", ...store }, ready: "GET /health", sandbox: false };
+  const target = JSON.stringify({ name: "traceless", start, journeys: { smoke: { command: `${command} test` } } });
+  const directory = await temporaryFiles({ "target.yaml": target });
+  return idemproof(["run", "target.yaml", "--quick", "--only", "retry-after-answer"], { directory });
+}
+
+test("a job in SQLite that leaves no trace gets a dash, and a lock gets none", { timeout: 200_000 }, async () => {
+  const { code, stdout, stderr } = await runTraceless({ FILE: "${scratch}/shop.db" });
+  expect([code, stdout], stdout + stderr).toEqual([0, expect.stringContaining("job in jobs may pass")]);
+  expect(stdout).not.toMatch(/job (in|to) locks/);
+});
+
+test("a repeat whose script doubles a job in Redis cannot pass", { tags: "redis", timeout: 200_000 }, async () => {
+  const { code, stdout, stderr } = await runTraceless({ REDIS_URL: "${redis}", BROKEN: "1" });
+  expect([code, stdout], stdout + stderr).toEqual([3, expect.stringContaining("a second job to redis:jobs")]);
 });

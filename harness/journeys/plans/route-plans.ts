@@ -42,8 +42,8 @@ export interface ObservedStep {
   readonly path?: string | undefined;
   /** The tables whose changes this step commits. */
   readonly commits?: readonly string[] | undefined;
-  /** The lists in Redis to which the step adds an item, such as `redis:mails`. */
-  readonly pushes?: readonly string[];
+  /** When the step ended, as a `Date.now()` value. */
+  readonly atMs?: number;
   /** Whether the step locks rows in `tables`, and its transaction stays open. */
   readonly isLocking?: boolean;
   /** For a step of a background job: the tables that the worker wrote and committed when it claimed the job. */

@@ -4,6 +4,7 @@ import type { RestorableStore } from "../../model/run/store-state.ts";
 import { FILE_TABLE, isListed } from "../../model/run/writes.ts";
 import { realOf } from "../machine/files.ts";
 import type { RunningTarget } from "../running-target.ts";
+import type { OpenLog } from "./changes/change-log.ts";
 import { DataFiles, isCache, mayBeData } from "./files/data-files.ts";
 import { statOf } from "./files/folder-watch.ts";
 import { patternOf } from "./files/path-pattern.ts";
@@ -19,6 +20,8 @@ export interface FolderStore {
   uncompared?(): readonly string[];
   /** The paths of its SQLite databases. */
   sqliteFiles?(): Promise<readonly string[]>;
+  /** A way to log the changes of each SQLite database that the service has written. */
+  changeLogs?(): readonly OpenLog[];
 }
 
 interface Options {

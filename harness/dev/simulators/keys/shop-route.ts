@@ -85,7 +85,12 @@ function partsOn(setting: Setting, main: JourneyRequest) {
   };
   const changes = (one: Checkpoint, other: Checkpoint) =>
     changedRows(one, other).map(({ place, after }) => ({ kind: "insert", place, cells: after }));
-  const idle = { waits: { drain() {} }, aliases: { learn() {} }, polls: { reads: () => false } };
+  const idle = {
+    waits: { drain() {} },
+    aliases: { learn() {} },
+    polls: { reads: () => false },
+    stores: { changeLogs: () => [] },
+  };
   const file = { journeys: { shop: setting.journey } };
   return {
     name: main.name,

@@ -1,15 +1,11 @@
 /** Tracks what each open transaction has written, in order to classify a statement as a read, a write, or a commit. */
 
-import { REDIS_TABLE } from "../../../model/run/writes.ts";
 import { type Catalogue, EMPTY_CATALOGUE } from "../../../service/store-proxy/catalogue.ts";
 import type { HeldSession } from "../../../service/store-proxy/held-session.ts";
 import { type Passing, shortName } from "../../../service/store-proxy/statement-watch.ts";
 import type { ObservedStep } from "../../plans/route-plans.ts";
 import { ANY_TABLE, tablesOf } from "../background/polls.ts";
 import { unnamedTablesOf } from "./unnamed-tables.ts";
-
-/** Matches the key of each push in a Redis command or transaction. */
-const PUSHED_KEY = /(?<=(?:^|; )[lr]push )[^\s;]+/g;
 
 export class OpenWrites {
   /** For each open transaction: the last table that it changed, and all tables of its writes. */
@@ -46,12 +42,10 @@ export class OpenWrites {
     const ofRead = tables.find((one) => one !== ANY_TABLE) ?? shortName(name);
     const place = written ?? (isDurable ? changed.place : ofRead);
     const unnamed = unnamedTablesOf(statement, this.#catalogues.get(session.database) ?? EMPTY_CATALOGUE);
-    const lists = statement.namesKeys ? statement.text.match(PUSHED_KEY) : null;
     return {
       at: { kind, place, ...(isSplitCommit && { isImplicit: true }) },
       tables: kind === "read" ? [...tables, ...unnamed.filter((one) => one !== ANY_TABLE)] : tables,
       ...(unnamed.length > 0 && { unnamed }),
-      ...(lists && { pushes: lists.map((key) => REDIS_TABLE + key.replaceAll("?", "*")) }),
       isDurable,
       isLocking: statement.locks && session.isInTransaction,
       mayDeadlock: step.faults?.includes("deadlock") === true,

@@ -27,6 +27,7 @@ export class StepLog {
     );
     this.steps.push({
       ...point,
+      atMs: Date.now(),
       ...(isLate && claimed && { claimed }),
       at: { ...point.at, statement, ...(outline && { outline }), nth: alike.length + 1, ...(isLate && { isLate }) },
     });

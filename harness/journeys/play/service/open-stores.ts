@@ -2,6 +2,7 @@
 
 import type { RestorableStore } from "../../../model/run/store-state.ts";
 import type { RunContext } from "../../../service/run-context.ts";
+import type { OpenLog } from "../../../service/stores/changes/change-log.ts";
 import { containerStores, type FolderStore, folderStores } from "../../../service/stores/folder-stores.ts";
 import {
   type FurtherDatabases,
@@ -23,6 +24,8 @@ export interface OpenedStores {
   /** One message for each item that is restored but has no rows to compare. These do not prevent a pass. */
   readonly uncompared: readonly string[];
   sqliteFiles(): Promise<readonly string[]>;
+  /** The change logs of Redis, and of the SQLite files that the service has written. */
+  changeLogs(): readonly OpenLog[];
 }
 
 /**
@@ -39,6 +42,7 @@ export async function openStores(
   const refused: string[] = [];
   const further: FurtherDatabases[] = [];
   const folders: FolderStore[] = [];
+  const redisLogs: OpenLog[] = [];
   const owners = new Map<string, string>();
   const add = async (name: string, opened: RestorableStore | string): Promise<void> => {
     if (typeof opened === "string") return void refused.push(`${name} is not restored, because ${opened}`);
@@ -59,6 +63,7 @@ export async function openStores(
       const opened = (await storeAt(url)?.restorable?.(url, signal, logsWrites && isOwn)) ?? NO_SUPPORT;
       if (typeof opened !== "string" && isOwn) onOwnServers.set(name, opened);
       if (typeof opened !== "string") servers.set(stores.length, { store: name, isFurther: false });
+      if (typeof opened !== "string" && storeAt(url)?.id === "redis") redisLogs.push(() => openLog(url, signal));
       await add(name, opened);
     }
     for (const [name, opened] of onOwnServers) {
@@ -84,6 +89,7 @@ export async function openStores(
     stores,
     servers,
     sqliteFiles: async () => (await Promise.all(folders.map((one) => one.sqliteFiles?.() ?? []))).flat(),
+    changeLogs: () => [...folders.flatMap((one) => one.changeLogs?.() ?? []), ...redisLogs],
     get uncompared() {
       const ofBroker = typeof messages === "object" ? messages.uncompared : [];
       return [...folders.flatMap((one) => one.uncompared?.() ?? []), ...ofBroker];
@@ -97,4 +103,10 @@ export async function openStores(
       ];
     },
   };
+}
+
+async function openLog(url: string, signal: AbortSignal): ReturnType<OpenLog> {
+  const log = await storeAt(url)?.changeLog?.(url, { signal, isOwnDatabase: true, isOwnServer: true });
+  if (typeof log !== "object") throw new Error(log);
+  return log;
 }

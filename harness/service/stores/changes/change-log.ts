@@ -37,6 +37,10 @@ export interface ChangeLog extends AsyncDisposable {
   readonly rewrite?: RowRewrite | undefined;
 }
 
+/** A log that is open for one play. It leaves no trigger in its store. */
+export type PassingLog = Pick<ChangeLog, "read"> & AsyncDisposable;
+export type OpenLog = () => Promise<PassingLog>;
+
 /** Updates these cells of a row. */
 export type RowRewrite = (row: StoredRow, cells: Readonly<Record<string, string>>) => Promise<void>;
 
@@ -91,6 +95,8 @@ export interface TableShape {
   readonly isTemporary?: true;
   /** Set if the service cannot look up rows by value, as in a list. Such rows are never key records. */
   readonly isSequence?: true;
+  /** Set for the jobs of a known queue. The log shows each as a row that is inserted and deleted at once. */
+  readonly hasJobs?: true;
 }
 
 /**

@@ -31,6 +31,7 @@ export interface Entry {
 interface Table extends TableShape {
   readonly columns: Record<string, TableShape["columns"][string]>;
   isTemporary?: true;
+  hasJobs?: true;
 }
 
 export const OWN = "";
@@ -179,6 +180,7 @@ export class Keyspace {
     const ofQueue = this.#queues.kindOf(key, type, fields);
     const usual = ofQueue === "job" && type === "hash" ? this.#queues.usualJobKey(key) : key;
     const table = ofQueue === "bookkeeping" ? null : this.#tableOf(this.patterns.patternOf(usual, type), type);
+    if (table !== null && ofQueue === "job") table.hasJobs = true;
     return { key, type, table, hasJobs: ofQueue === "job", rows: new Map(), order: [], expiresAt: null };
   }
 

@@ -45,6 +45,7 @@ export function foundDatabases(search: Search, { owners, signal, scratch, logsWr
   };
   return {
     store: { ...joinedStore(search, open), staysLocked },
+    changeLogs: () => [...files].flatMap(([path, file]) => (hasWrites(path) ? () => file.openLog() : [])),
     /** Messages about the files that cannot be restored. Only files that have changed are reported. */
     unrestored: () => [...failures].flatMap(([path, text]) => (hasWrites(path) ? text : [])),
   };

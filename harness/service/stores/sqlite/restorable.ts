@@ -1,6 +1,7 @@
 /** Restores a SQLite database with SQL statements, because the running service would not notice a replaced file. */
 import { statSync } from "node:fs";
 import type { RestorableStore, StoreState } from "../../../model/run/store-state.ts";
+import type { PassingLog } from "../changes/change-log.ts";
 import { isLockTimeout } from "../open-transaction.ts";
 import { editedRows, RESTORE_LOCK_MS, WATCH_TRIES_MAX, worthWatching } from "../restoring.ts";
 import { sqlText } from "../written-row.ts";
@@ -10,6 +11,7 @@ import { SEQUENCES } from "./restored-schema.ts";
 import { adding, rewriting } from "./saved-table.ts";
 import { type Saved, StateReader } from "./state-reader.ts";
 import { quoted } from "./table-shapes.ts";
+import { openPassingLog } from "./trigger-log.ts";
 import { WatchedFile } from "./watched-file.ts";
 import { forgetting, NOTE, watching } from "./write-log.ts";
 
@@ -68,6 +70,10 @@ export class RestorableFile implements RestorableStore {
       ...(anchor ? [forgetting(anchor)] : []),
     ]);
     noteOwnTriggers(this.#path, 2 * triggers.length);
+  }
+
+  openLog(): Promise<PassingLog> {
+    return openPassingLog(this.#file);
   }
 
   /** Whether the service holds the lock for writing during all of `withinMs`. Each try waits `RESTORE_LOCK_MS`. */

@@ -5,7 +5,7 @@
 
 import { DAY_MS } from "../../../core/duration.ts";
 import { unskewedMs } from "../../replicas/skewed-clock.ts";
-import type { ChangeLog, Commit, RowRewrite } from "../changes/change-log.ts";
+import type { ChangeLog, Commit, PassingLog, RowRewrite } from "../changes/change-log.ts";
 import { updateStatement } from "../update-statement.ts";
 import type { TextRow } from "./file-process.ts";
 import { KnownRows } from "./known-rows.ts";
@@ -47,10 +47,20 @@ export async function openTriggerLog(file: WatchedFile, isEndless = false): Prom
     tables.map(({ shape }) => `select 1 from watched.${quoted(shape.name)} limit 1 offset ${COPIED_ROWS_MAX}`),
   );
   const statements = tables.flatMap((table, source) => loggingOf(table, source, beyondLimit[source]?.length === 1));
-  const [triggers = []] = await file.read([TRIGGERS]);
-  const earlier = triggers.map(([name]) => `drop trigger watched.${name}`);
-  await file.write([CREATE_LOG, `delete from watched.${LOG}`, ...earlier, ...statements]);
+  await file.write([...(await clearing(file)), ...statements]);
   return new TriggerLog(file, tables, isEndless);
+}
+
+/** Like `openTriggerLog`, but the end of the log drops its triggers, and leaves the file open. */
+export async function openPassingLog(file: WatchedFile): Promise<PassingLog> {
+  const log = await openTriggerLog(file);
+  return { read: () => log.read(), [Symbol.asyncDispose]: async () => file.write(await clearing(file)) };
+}
+
+/** Returns the statements that leave an empty log without triggers. */
+async function clearing(file: WatchedFile): Promise<readonly string[]> {
+  const [triggers = []] = await file.read([TRIGGERS]);
+  return [CREATE_LOG, `delete from watched.${LOG}`, ...triggers.map(([name]) => `drop trigger watched.${name}`)];
 }
 
 function loggingOf(table: StoredTable, source: number, isLarge: boolean): readonly string[] {

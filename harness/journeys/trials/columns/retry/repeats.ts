@@ -21,7 +21,7 @@ export async function learnRepeat(route: JourneyRoute): Promise<void> {
   const { run, name, baselines, learnt, comparison, requests } = route;
   await baselines.of([]);
   const [once, twice] = [await baselines.of([name]), await baselines.of([name, name])];
-  noteUnseenEffects(route, once, twice);
+  await noteUnseenEffects(route, once, twice);
   learnt.results.learnFromRepeat(twice.play.outcomes, run.judge.sideTablesOf(run.record()));
   const added = comparison.differences(twice.trial.end.changes, once.trial.end.changes).map(({ change }) => change);
   if (added.every(({ kind }) => kind === "call")) await run.probeCalls(added.map(({ place }) => place));

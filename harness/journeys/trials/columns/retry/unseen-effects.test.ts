@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { sketchedHandler } from "../../../../dev/testing/handler-sketch.ts";
 import type { StateChange } from "../../../../model/run/state-changes.ts";
-import { addsDelayedJob, tracelessListsIn, tracelessQueuesIn } from "./unseen-effects.ts";
+import { addsDelayedJob, tracelessQueuesIn } from "./unseen-effects.ts";
 
 const ENQUEUE = "insert outbox, commit outbox";
 const rowsIn = (places: readonly string[]) =>
@@ -16,23 +16,6 @@ test.each([
   ["a lock that the request deletes", `${ENQUEUE}, delete outbox, commit outbox`, [], [], []],
 ])("only a queue that leaves no trace is unseen: %s", (_, steps, kept, late, expected) => {
   expect(tracelessQueuesIn(sketchedHandler(steps).points, rowsIn(kept), rowsIn(late))).toEqual(expected);
-});
-
-test.each([
-  ["a job that does nothing", "commit orders, lpush mails, job, lrem mails", ["orders"], false, ["redis:mails"]],
-  ["a job that calls a mock", "lpush mails, job, call mail", [], true, []],
-  ["a job that writes a file", "lpush mails", ["file:mails"], true, []],
-  ["an item that stays", "lpush mails", ["redis:mails:*"], true, []],
-  ["a list that is a lock", "lpush mails, lpop mails", [], true, []],
-  ["a later write that may be of a quick job", "lpush mails, commit keys", ["keys"], false, []],
-  ["a later write that is not of a worker", "lpush mails, commit keys", ["keys"], true, ["redis:mails"]],
-])("only a list in Redis that leaves no trace is unseen: %s", (_, steps, kept, hasWorkers, expected) => {
-  const points = sketchedHandler(steps).points.map((one) => ({
-    ...one,
-    isDurable: true,
-    ...(one.at.statement?.name === "lpush mails" && { pushes: ["redis:mails"] }),
-  }));
-  expect(tracelessListsIn(points, rowsIn(kept), hasWorkers)).toEqual(expected);
 });
 
 test("a request adds a delayed job only if its queue had none before", () => {

@@ -4,22 +4,23 @@
  */
 import type { StateChange } from "../../../../model/run/state-changes.ts";
 import type { StoreState } from "../../../../model/run/store-state.ts";
-import { baseNameOf, isInRedis } from "../../../../model/run/writes.ts";
+import { baseNameOf } from "../../../../model/run/writes.ts";
 import type { ObservedStep } from "../../../plans/route-plans.ts";
 import type { Baseline } from "../../../play/baselines/baselines.ts";
-import { OF_QUEUE } from "../../../play/gate/step-log.ts";
 import { tablesIn } from "../../../play/state/checkpoint.ts";
 import type { JourneyRoute } from "../../journey-route.ts";
+import { LogFailed, playLogged } from "./logged-play.ts";
+import { type LoggedPlay, type Tables, tracelessJobsIn } from "./traceless-jobs.ts";
 
 type QueueState = Pick<StoreState, "nextJobAtMs">;
 
 /** The columns whose trials look for a doubled or lost effect. */
 const COUNTING = ["retry", "at-once", "errors", "crash"] as const;
-/** Matches the Redis commands that take an item from a list. */
-const TAKES_ITEM = /^([lr]pop|lrem|ltrim|lmove|del)/;
+/** How many plays decide on a suspected queue. A poll may come just after the response in one of them. */
+const LOGGED_PLAYS = 3;
 
-export function noteUnseenEffects(route: JourneyRoute, once: Baseline, twice: Baseline): void {
-  const { run, request, target, service } = route;
+export async function noteUnseenEffects(route: JourneyRoute, once: Baseline, twice: Baseline): Promise<void> {
+  const { run, request, target } = route;
   if (once.points.some(({ at }) => at.statement?.name.match(/^s?publish\b/)))
     run.omitted.add(`${request.route}: the messages that it publishes in Redis were not compared`);
   if (addsDelayedJob(request.before.states, request.after.states))
@@ -33,11 +34,33 @@ export function noteUnseenEffects(route: JourneyRoute, once: Baseline, twice: Ba
     if (place !== undefined && hasWorker)
       leaveJobOpen(route, place, jobsIn(twice.points, queue) > jobsIn(once.points, queue));
   }
-  const hasWorkers = Boolean(service.running.workers?.all.length);
-  for (const place of tracelessListsIn(once.points, changes, hasWorkers)) {
-    const pushesIn = ({ points }: Baseline): number => points.filter(({ pushes }) => pushes?.includes(place)).length;
-    leaveJobOpen(route, place, pushesIn(twice) > pushesIn(once));
+  await noteLoggedJobs(route, once).catch((error: unknown) => {
+    if (!(error instanceof LogFailed)) throw error;
+    route.service.signal.throwIfAborted();
+    const reason = `a job that leaves no trace may pass, because a change log failed: ${error.message}`;
+    for (const situation of COUNTING) run.candidates.leaveOpen({ situation, id: "the work of unseen jobs" }, reason);
+  });
+}
+
+/** Does the same for SQLite and Redis. */
+async function noteLoggedJobs(route: JourneyRoute, once: Baseline): Promise<void> {
+  const { request, target } = route;
+  const logs = target.stores.changeLogs();
+  if (logs.length === 0 || request.job) return;
+  const states = tablesIn(request.settled);
+  const tables: Tables = {
+    isIgnored: (place) => target.noise.isIgnored(place) || target.noise.varying[place] === "write",
+    keysOf: (place) => [...(states.get(place)?.key ?? []), ...(states.get(place)?.unique ?? [])],
+  };
+  const plays: LoggedPlay[] = [];
+  while (plays.length < LOGGED_PLAYS) {
+    plays.push(...(await playLogged(route, logs, once, 1)));
+    if (tracelessJobsIn(plays, tables).suspects.length === 0) return;
   }
+  const { queues } = tracelessJobsIn(plays, tables);
+  const [, repeat] = queues.length > 0 ? await playLogged(route, logs, once, 2) : [];
+  const added = repeat?.writes.flatMap(({ table, kind }) => (kind === "insert" ? table.name : []));
+  for (const place of queues) leaveJobOpen(route, place, added?.includes(place) === true);
 }
 
 function leaveJobOpen({ run, requests, target }: JourneyRoute, place: string, isAddedAgain: boolean): void {
@@ -77,35 +100,6 @@ export function tracelessQueuesIn(
     ...lateChanges.map(({ place }) => baseNameOf(place)),
   ];
   return work.every((place) => queues.includes(place)) ? queues : [];
-}
-
-/**
- * Does the same for the lists in Redis to which the request pushes. A worker takes an item at once, so only the order of
- * the steps shows its work. Unless the service `hasWorkers` of their own, each step after the push may be that work.
- */
-export function tracelessListsIn(
-  points: readonly ObservedStep[],
-  changes: readonly StateChange[],
-  hasWorkers: boolean,
-): readonly string[] {
-  const first = points.findIndex(({ at, pushes }) => pushes && !at.isLate);
-  const isWork = ({ at: { isLate, statement }, isDurable }: ObservedStep): boolean => {
-    const name = statement?.name ?? "";
-    const isOfQueue = name.endsWith(OF_QUEUE) || TAKES_ITEM.test(name);
-    // A request that takes the item itself uses the list as a lock.
-    return isDurable && (isLate ? !isOfQueue : !hasWorkers || TAKES_ITEM.test(name));
-  };
-  // A quick job may have written to SQLite or to a file before the response.
-  const isUnproxied = ({ kind, place }: StateChange): boolean =>
-    kind !== "call" &&
-    !isInRedis({ table: place }) &&
-    !points.some(({ commits }) => commits?.includes(baseNameOf(place)));
-  if (first < 0 || points.slice(first + 1).some(isWork) || changes.some(isUnproxied)) return [];
-  const lists = new Set(points.flatMap(({ at, pushes = [] }) => (at.isLate ? [] : pushes)));
-  // The pattern of a stored key masks more than a command does, so compare only the first word.
-  const wordOf = (place: string): string | undefined => place.split(/[^a-z]+/i)[1];
-  const kept = changes.flatMap(({ place }) => (isInRedis({ table: place }) ? [wordOf(place)] : []));
-  return [...lists].filter((list) => !kept.includes(wordOf(list)));
 }
 
 /** Counts the commits that add a job. A repeat's steps count as late while the first job runs, so that mark does not help. */
