@@ -5,9 +5,11 @@ import { remembered } from "../../core/remembered.ts";
 import { isGenerated } from "../../model/run/generated-plan.ts";
 import type { ReadResponse, TrialEnd } from "../../model/run/route-facts.ts";
 import type { RouteTrial } from "../../model/run/route-group.ts";
+import type { StoreState } from "../../model/run/store-state.ts";
 import { AFTER_RATE_LIMIT } from "../../model/run/trial-identity.ts";
 import type { TrialPlan } from "../../model/run/trial-plan.ts";
 import type { HttpRequest, Outcome, Responded } from "../../model/target/operation.ts";
+import type { SeenCall } from "../../service/mocks/seen-call.ts";
 import type { Member } from "../../service/sending/member.ts";
 import { Trial } from "../../service/sending/trial.ts";
 import type { JourneyContext } from "../journey-context.ts";
@@ -88,6 +90,12 @@ export class Play {
   guesses: readonly Guess[] = [];
   /** For each backdated column: true if it held a past time, and false if it held a future deadline. */
   readonly agedTimes = new Map<string, boolean>();
+  /** What each ageing has written. Undefined if a store refused it. */
+  readonly agedStates: (Checkpoint | undefined)[] = [];
+  /** What each ageing writes instead of this play's own rows. moved-keys.ts says why. */
+  givenStates: readonly (readonly StoreState[] | undefined)[] = [];
+  /** The calls to mocks between the first ageing and the latest call of `look`. */
+  callsAfterAgeing: readonly SeenCall[] = [];
   /** The tables and columns that were wrong at any time during the trial, even if they became correct later. */
   readonly sitesOnTheWay = new Set<string>();
   /** The rows that had changed at the latest call of `look`. */
@@ -96,6 +104,7 @@ export class Play {
   onLook: ((at: number, checkpoint: Checkpoint) => void) | undefined;
   /** True if the trial could not start a timed job. If the job's effects are then missing, that is not a defect. */
   #hasMissedJob = false;
+  #callsBeforeAgeing: number | undefined;
   readonly #members = new Map<string, Member>();
   readonly #successes = new Map<string, Responded>();
   /** The successes whose ids no call of `look` has found in the stores yet. */
@@ -237,7 +246,9 @@ export class Play {
     };
     const backdate = async () => {
       if (this.setting.learnt.advance && !this.end.agedMs) await this.#advanceTimes(this.setting.learnt.advance);
-      await this.target.state.age(this.base, ms - (this.end.agedMs ?? 0), wakesQueues, mayMove);
+      this.#callsBeforeAgeing ??= this.setting.service.running.dependencies?.log.calls.length;
+      const [moreMs, given] = [ms - (this.end.agedMs ?? 0), this.givenStates[this.agedStates.length]];
+      this.agedStates.push(await this.target.state.age(this.base, moreMs, wakesQueues, mayMove, given));
       return [...this.agedTimes.keys()];
     };
     await (this.rules ? this.rules.across(backdate) : backdate());
@@ -255,7 +266,7 @@ export class Play {
 
   /** Reads the stores, and returns what has changed since the checkpoint. */
   async look(): Promise<TrialEnd["changes"]> {
-    const { target, requests, learnt, baselines } = this.setting;
+    const { service, target, requests, learnt, baselines } = this.setting;
     const [startedAt, now] = [performance.now(), await target.state.checkpoint()];
     this.onLook?.(startedAt, now);
     const members = [...this.#members.keys()].map((name) => requests.named(name));
@@ -266,6 +277,7 @@ export class Play {
       if (calls.length > 0) this.end[kind] = calls;
     }
     if (this.end.mergedCalls) this.end.mergedFields = Object.assign({}, ...now.states.map((one) => one.mergedFields));
+    this.callsAfterAgeing = service.running.dependencies?.log.calls.slice(this.#callsBeforeAgeing ?? Infinity) ?? [];
     this.rows = changedRows(this.base, now);
     for (const [response, outcome] of this.#unverified) {
       response.unstored = learnt.results.unstoredIn(outcome, now);

@@ -35,6 +35,7 @@ import { judgeDoubledCall } from "./follow-up/doubled-call.ts";
 import { explainFailure } from "./follow-up/explain-failure.ts";
 import type { Healer } from "./follow-up/healing.ts";
 import { isMinorLoss } from "./follow-up/minor-loss.ts";
+import { hasMovedKey } from "./follow-up/moved-keys.ts";
 import { hasRecovered, secondPlay } from "./follow-up/second-play.ts";
 import type { Play } from "./play.ts";
 import { OPTIONAL_STEP, reachedPlay } from "./reached-play.ts";
@@ -303,6 +304,7 @@ export class RouteRun {
     const mayConfirm = !findings.hasEnoughLike(trial, review) || this.#failsGate(trial, review);
     const isNew = isWrong(review) && !this.#isSeen(trial, review) && mayConfirm;
     if (isNew && (await isCausedByAge(this.player, plan, { ...first, review }))) return this.#try(plan);
+    if (isNew && (await hasMovedKey(this.player, plan, { ...first, review }))) return null;
     if (!isNew && this.#isBesideFailure(trial, review)) first.play.end.isUnconfirmed = true;
     const second = isNew ? await this.confirm(plan, { ...first, review }) : null;
     if (second !== null && hasRecovered(second, review)) first.play.end.isExplained = true;
@@ -385,7 +387,7 @@ export class RouteRun {
     if (first) await this.probeCalls(first.review.places);
     const second = await secondPlay(this.player, plan, first);
     if (second === null) {
-      this.noteMissed(plan);
+      if (this.player.missedPlay) this.noteMissed(plan);
       return null;
     }
     const { play } = second;

@@ -8,6 +8,7 @@ import type { TrialPlan } from "../../../model/run/trial-plan.ts";
 import type { ObservedStep } from "../../plans/route-plans.ts";
 import { isWrong } from "../ending/ending.ts";
 import type { Played, TrialPlayer } from "../trial-player.ts";
+import { hasMovedKey, suspectsIn } from "./moved-keys.ts";
 
 /**
  * The most reruns: for simultaneous requests, which can miss their race,
@@ -15,11 +16,12 @@ import type { Played, TrialPlayer } from "../trial-player.ts";
  */
 const PLAYS_MAX = { burst: 8, other: 6, recipe: 2 };
 
-/** Returns the first rerun that fails again, or else the last rerun. Null if no rerun hit its breakpoint. */
+/** Returns the first rerun that fails again, or else the last rerun. Null if no rerun could be judged. */
 export async function secondPlay(player: TrialPlayer, plan: TrialPlan, first?: Played): Promise<Played | null> {
   const most = PLAYS_MAX[plan.kind === "at-once" ? "burst" : first || plan.isIntermittent ? "other" : "recipe"];
   const right: Played[] = [];
   const observation = String(first?.review.sites);
+  let hasTriedKeys = first !== undefined && suspectsIn(first).length > 0;
   let hasAwaitedTimers = false;
   // An extra row may be a delayed write of another trial.
   // Let pending timers fire, so that they cannot confirm the failure.
@@ -33,6 +35,12 @@ export async function secondPlay(player: TrialPlayer, plan: TrialPlan, first?: P
     if (second === null) continue;
     if (left > 1 && !hasAwaitedTimers && (await hasUnusualLateWrite(player, second))) {
       await awaitTimers();
+      continue;
+    }
+    // No earlier play of this run has shown the wrong call. The experiment overwrites the stores, so a rerun follows.
+    if (!hasTriedKeys && isWrong(second.review) && suspectsIn(second).length > 0) {
+      if (await hasMovedKey(player, plan, second)) return null;
+      [hasTriedKeys, left] = [true, left + 1];
       continue;
     }
     if (isWrong(second.review)) {

@@ -188,24 +188,35 @@ export class StoredState {
     );
   }
 
-  /** Backdates by `ms` the timestamps that were stored after the checkpoint `since` and that `mayMove` accepts. */
-  async age(since: Checkpoint, ms: number, wakesQueues = true, mayMove?: TimeShift["moves"]): Promise<void> {
+  /**
+   * Backdates by `ms` the timestamps that were stored after the checkpoint `since` and that `mayMove` accepts, or
+   * writes the `given` states instead. Resolves to what it wrote.
+   */
+  async age(
+    since: Checkpoint,
+    ms: number,
+    wakesQueues = true,
+    mayMove?: TimeShift["moves"],
+    given?: readonly StoreState[],
+  ): Promise<Checkpoint | undefined> {
     const { origin, deadlines, gate, polls, jobs, restarts, jobClock } = this.#target;
     await jobClock.holdTimers();
-    const write = async (): Promise<void> => {
+    const write = async (): Promise<Checkpoint> => {
       const now = await this.checkpoint();
-      const states = shiftedStates(now, since, -Math.ceil(ms / 1000), origin.namedTimes, mayMove);
+      const states = given ?? shiftedStates(now, since, -Math.ceil(ms / 1000), origin.namedTimes, mayMove);
       await this.#write(states);
       deadlines.noteAges(changedRows(now, { ...now, states }));
+      return { ...now, states };
     };
     // Ignore a failure on a row that the service keeps locked: real elapsed time would not release that lock either.
-    await this.#paused(QUIET_MS, write).catch(() => undefined);
+    const aged = await this.#paused(QUIET_MS, write).catch(() => undefined);
     polls.wrote([ANY_TABLE]);
     polls.disturb();
     if (wakesQueues && gate.hasQueue && (await jobs.areNear())) {
       await restarts.queueWorkers();
       await jobs.untilNone();
     }
+    return aged;
   }
 
   #paused<Value>(quietMs: number, work: () => Promise<Value>): Promise<Value> {
