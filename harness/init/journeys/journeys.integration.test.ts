@@ -49,6 +49,18 @@ test("a test becomes a journey without guessed switches, and a second init chang
 });
 
 test.each([
+  ["that locks its folder gets one replica", "process.exit(1)", 1],
+  ["that shares its folder keeps two", "", undefined],
+])("a service %s", { tags: "linux" }, async (_, besideOwner, replicas) => {
+  const locking = `require("node:net").createServer().listen("\\0" + process.env.DATA).on("error", () => { ${besideOwner} });`;
+  const directory = await temporaryFiles({ ...PROJECT, "server.js": locking + PROJECT["server.js"] });
+  const words = ["--env", "DATA=${scratch}", "--record-command", "node client.mjs"];
+  const { code, stderr } = await idemproof([...INIT, ...words], { directory });
+  expect(code, stderr).toBe(0);
+  expect(parse(await readFile(join(directory, "target.yaml"), "utf8")).start.replicas).toBe(replicas);
+});
+
+test.each([
   ["--record-variable", "process.env.BASE_URL"],
   ["--record-port", '"http://127.0.0.1:3000"'],
 ])("after a test sends no request, the printed command works with the advised %s", async (flag, address) => {

@@ -22,7 +22,8 @@ import { singleStart } from "../start/single-start.ts";
 import { NOTHING_SEEN, type Summary } from "../summary.ts";
 import { withGuessedCall } from "./guessed-call.ts";
 import { jobProposals } from "./job-commands.ts";
-import { initSnapshots, withFixedIds, withSnapshotNames } from "./snapshots.ts";
+import { runsOnlyAlone } from "./second-replica.ts";
+import { initSnapshots, TEST_MS_MAX, withFixedIds, withSnapshotNames } from "./snapshots.ts";
 import { provedEitherWay, withLikelyKind } from "./suites.ts";
 import { type Look, type Proof, provedForRun } from "./test-for-run.ts";
 import { runTest } from "./test-run.ts";
@@ -51,6 +52,10 @@ export async function initJourneys(
     requests += proof.requests;
     tookMs += proof.tookMs ?? 0;
     notes.push(...proof.notes);
+  }
+  if (tookMs <= TEST_MS_MAX && !handOver?.started && (await runsOnlyAlone(proof, session))) {
+    proof = { ...proof, given: withStart(proof.given, { replicas: 1 }) };
+    notes.push("the service runs with one replica, because a second one ended at its start");
   }
   const jobs = output.ownText && !isDraft(output.ownText) ? "" : jobProposals(session.files, proof.given);
   if (jobs) notes.push(`found commands that may be timed jobs. To test one, uncomment it at the end of ${output.path}`);

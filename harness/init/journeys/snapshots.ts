@@ -28,7 +28,7 @@ interface Survey extends Pick<Summary, "notes" | "refusal" | "advice" | "lacksSn
  * If the user's test takes longer than this, `init` does not fill the snapshot files, which record how each route
  * treats a repeated request. Filling them takes several times as long as the test.
  */
-const TEST_MS_MAX = 20_000;
+export const TEST_MS_MAX = 20_000;
 
 /**
  * Adds `snapshot` to new journeys. The user's own journeys stay unchanged, and a run finds their snapshots by the

@@ -1,7 +1,7 @@
 /** One replica of the target: a process on ports of its own that faults can end and start again. */
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
-import { Failure } from "../../core/fail.ts";
+import { Failure, type LikelyFix } from "../../core/fail.ts";
 import { filledIn } from "../../core/placeholder.ts";
 import { lossInWords, sendOnce } from "../../http/burst/send-once.ts";
 import { withTimeLimit } from "../../http/burst/time-limit.ts";
@@ -21,6 +21,9 @@ import { type CommandOptions, type Names, targetCommand } from "../start/target-
 import type { Database } from "../store.ts";
 import { type OtherPort, otherPortWatch } from "./other-port.ts";
 import { NotReadyResponse, readinessNews } from "./readiness-news.ts";
+
+/** The advice for a further replica that has ended without a known cause. */
+export const ONE_PROCESS: LikelyFix = { text: "if your service can run only as one process, write start.replicas: 1" };
 
 /** The timeout for one readiness request. */
 const READY_REQUEST_MS = 2_000;
@@ -121,7 +124,7 @@ function startOnce(reaper: Reaper, options: ReplicaOptions, number: number): Pro
   return startOnFreePort({
     ...readinessOf(options, number, options.databases),
     port: number === 0 ? options.firstPort : undefined,
-    fixIn,
+    fixIn: (log) => fixIn(log) ?? (number > 0 && started?.process.exit ? ONE_PROCESS : null),
     onProblem: async (problem, log) => {
       if (!(problem instanceof ClosedPort)) elsewhere = null;
       else if (started && ports) elsewhere ??= await watch(started.process, started.names);
