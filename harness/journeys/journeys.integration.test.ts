@@ -10,9 +10,9 @@ import type { Report } from "../report/report.ts";
 const POST = `const post = (path, body = {}, headers = {}) =>
   fetch(process.env.IDEMPROOF_URL + path, { method: "POST", body: JSON.stringify(body), headers }).then((one) => one.json());`;
 
-async function run(target: object, files: Record<string, string> = {}) {
+async function run(target: object, files: Record<string, string> = {}, ...flags: string[]) {
   const directory = await temporaryFiles({ ...files, "target.yaml": JSON.stringify(target) });
-  const ran = await idemproof(["run", "target.yaml", "--quick", "--report-dir", "out"], { directory });
+  const ran = await idemproof(["run", "target.yaml", "--quick", "--report-dir", "out", ...flags], { directory });
   const read = (name: string) => readFile(join(directory, "out", name), "utf8");
   const report = async (): Promise<Report> => JSON.parse(await read("report.json"));
   const routes = async () => Object.fromEntries(((await report()).routes ?? []).map((one) => [one.route, one.result]));
@@ -172,6 +172,48 @@ test("a write to an SQLite file of the project gets its fault, also behind a rat
   expect(code, output).toBe(1);
   const messages = (await report()).invariants.flatMap(({ violations }) => violations.map(({ message }) => message));
   expect(messages).toEqual([expect.stringMatching(/a refused write to orders, the number of new rows in orders is 0/)]);
+});
+
+/** Claims a key, stores an order, and completes the key. An error frees the key, and only `ATOMIC` undoes the order. */
+const COMPLETING = `import { createServer } from "node:http";
+import Database from ${JSON.stringify(import.meta.resolve("libsql"))};
+const db = new Database(process.env.FILE);
+db.exec("pragma busy_timeout = 3000; create table if not exists seen (key text primary key, is_done int); create table if not exists orders (total int)");
+const complete = (key) => db.exec("insert into orders values (5)") || db.prepare("update seen set is_done = 1 where key = ?").run(key);
+createServer(({ method, headers: { "idempotency-key": key } }, response) => {
+  try {
+    if (method === "POST" && db.prepare("insert or ignore into seen values (?, 0)").run(key).changes)
+      (process.env.ATOMIC ? db.transaction(complete) : complete)(key);
+  } catch {
+    db.prepare("delete from seen where key = ?").run(key);
+    response.statusCode = 500;
+  }
+  response.end("{}");
+}).listen(process.env.PORT, "127.0.0.1");`;
+
+test.each([
+  [
+    "is done twice",
+    "",
+    [expect.stringMatching(/a refused second write to seen, the number of new rows in orders is 2/)],
+  ],
+  ["is done once in a transaction", "1", []],
+])("if SQLite refuses the update of a new key, the order %s", async (_, ATOMIC, expected) => {
+  const env = { PORT: "${port}", FILE: "${scratch}/shop.db", ATOMIC };
+  const start = { command: "exec node server.mjs", env, ready: "GET /", replicas: 1 };
+  const files = {
+    "server.mjs": COMPLETING,
+    "smoke.mjs": `${POST} await post("/orders", {}, { "idempotency-key": "key-1" });`,
+  };
+  const journeys = { smoke: { command: "node smoke.mjs" } };
+  const { code, output, report } = await run(
+    { name: "completing", start, journeys },
+    files,
+    "--only",
+    "each-write-refused",
+  );
+  const messages = (await report()).invariants.flatMap(({ violations }) => violations.map(({ message }) => message));
+  expect([code, messages], output).toEqual([expected.length, expected]);
 });
 
 /**

@@ -2,11 +2,15 @@
 
 import { grouped } from "../../../../core/grouped.ts";
 import { type CandidateRule, implied } from "../../../../model/run/candidates.ts";
-import { baseNameOf, isFile, isPattern } from "../../../../model/run/writes.ts";
+import type { HandlerPoint } from "../../../../model/run/trial-plan.ts";
+import { baseNameOf, isFile, isInRedis, isPattern } from "../../../../model/run/writes.ts";
 import { settled, toPlay } from "../../../plans/planned-trial.ts";
 import type { Handler, ObservedStep } from "../../../plans/route-plans.ts";
 import { ANY_TABLE } from "../../../play/background/polls.ts";
+import type { Baseline } from "../../../play/baselines/baselines.ts";
 import type { Extent, JourneyRoute, Part } from "../../journey-route.ts";
+import { firstLoggedPlay, LogFailed } from "../retry/logged-play.ts";
+import { RELEASE_MS } from "../retry/traceless-jobs.ts";
 import { handlerOf, listed, withoutTriedJobs } from "../try-plans.ts";
 import {
   earlySuccessTrials,
@@ -61,7 +65,8 @@ export async function tryLostResponse({ run, service }: JourneyRoute): Promise<v
 /** Injects errors into SQLite writes. No proxy observes them, so each write is identified by its table and verb. */
 async function tryUnobservedWrites(route: JourneyRoute, { member, points }: Handler): Promise<void> {
   const { run, baselines, service } = route;
-  const { changes } = (await baselines.of([member])).trial.end;
+  const once = await baselines.of([member]);
+  const { changes } = once.trial.end;
   const has = (place: string, kind: string): boolean => changes.some((one) => one.place === place && one.kind === kind);
   const writes = changes.flatMap(({ place, kind }) => {
     if (kind === "call" || isPattern(place)) return [];
@@ -82,7 +87,14 @@ async function tryUnobservedWrites(route: JourneyRoute, { member, points }: Hand
     { situation: "errors", id: "an error at a read of SQLite" },
     "only writes got errors, because Idemproof cannot fail a read of SQLite",
   );
-  const distinct = new Map(writes.map((one) => [`${one.verb} ${one.place}`, one]));
+  const distinct = new Map<string, Pick<HandlerPoint, "place" | "verb" | "nth">>(
+    writes.map((one) => [`${one.verb} ${one.place}`, one]),
+  );
+  for (const { place, verb } of await loggedWrites(route, once)) {
+    // The number gives a further write to a table its own name in known failures.
+    const nth = [...distinct.values()].filter((one) => one.place === place).length + 1;
+    if (!distinct.has(`${verb} ${place}`)) distinct.set(`${verb} ${place}`, { place, verb, ...(nth > 1 && { nth }) });
+  }
   const unobserved = [...distinct.values()].map(
     (one) => ({ at: { kind: "write", ...one }, tables: [], isDurable: false }) as const,
   );
@@ -93,6 +105,22 @@ async function tryUnobservedWrites(route: JourneyRoute, { member, points }: Hand
     for (const plan of plans) played.push(await run.try(plan, { isGuess }));
     if (isGuess && plans[0] && !played.some(Boolean)) run.noteMissed(plans[0]);
   }
+}
+
+/** The final state hides some writes, such as the update that completes a new key, or the release of a lock. */
+async function loggedWrites(route: JourneyRoute, once: Baseline) {
+  const plays = await firstLoggedPlay(route, once).catch((error: unknown) => {
+    // The repeats have already given this column a dash for that.
+    if (error instanceof LogFailed) return [];
+    throw error;
+  });
+  return plays.flatMap(({ writes, respondedMs }) =>
+    writes.flatMap(({ table: { name }, kind, atMs }) =>
+      atMs > respondedMs + RELEASE_MS || isInRedis({ table: name }) || route.target.noise.isIgnored(name)
+        ? []
+        : { place: name, verb: kind },
+    ),
+  );
 }
 
 /**

@@ -4,9 +4,10 @@
  */
 import { setTimeout as sleep } from "node:timers/promises";
 import { messageOf } from "../../../../core/fail.ts";
+import { onceFor } from "../../../../core/once-for.ts";
 import { settleAll } from "../../../../core/settle-all.ts";
 import { deferred } from "../../../../service/deferred.ts";
-import type { OpenLog, PassingLog } from "../../../../service/stores/changes/change-log.ts";
+import type { PassingLog } from "../../../../service/stores/changes/change-log.ts";
 import { until } from "../../../../service/until.ts";
 import { sequenceTrial } from "../../../plans/route-plans.ts";
 import { POLL_MS_MAX } from "../../../play/background/polls.ts";
@@ -22,20 +23,25 @@ const LOOK_EVERY_MS = 15;
 /** A change log could not be opened, read, or closed. */
 export class LogFailed extends Error {}
 
+const firstPlays = onceFor((_: JourneyRoute["run"]): { play?: readonly LoggedPlay[] } => ({}));
+
+/** Plays the request once for all who need its logged writes. The list is empty if no store has a log. */
+export async function firstLoggedPlay(route: JourneyRoute, once: Baseline): Promise<readonly LoggedPlay[]> {
+  if (route.target.stores.changeLogs().length === 0 || route.request.job) return [];
+  const known = firstPlays(route.run);
+  known.play ??= await playLogged(route, once, 1);
+  return known.play;
+}
+
 /** Sends the request `times` times, each after the work of the one before. */
-export async function playLogged(
-  route: JourneyRoute,
-  openers: readonly OpenLog[],
-  once: Baseline,
-  times: number,
-): Promise<readonly LoggedPlay[]> {
+export async function playLogged(route: JourneyRoute, once: Baseline, times: number): Promise<readonly LoggedPlay[]> {
   const { plays, target, learnt, comparison, name } = route;
   const close = async (log: PassingLog) => log[Symbol.asyncDispose]();
   const rounds: LoggedPlay[] = [];
   await plays.send(sequenceTrial("clean", Array(times).fill(name)), async (play) => {
     const logs: PassingLog[] = [];
     await using _ = { [Symbol.asyncDispose]: async () => void (await settleAll(logs.map(close)).catch(failLog)) };
-    for (const open of openers) logs.push(await open().catch(failLog));
+    for (const open of target.stores.changeLogs()) logs.push(await open().catch(failLog));
     for (rounds.length = 0; rounds.length < times; ) {
       const held = await sendBeforeWorkers(route, play);
       await target.waits.drain(learnt.quietMs);

@@ -9,8 +9,8 @@ import type { ObservedStep } from "../../../plans/route-plans.ts";
 import type { Baseline } from "../../../play/baselines/baselines.ts";
 import { tablesIn } from "../../../play/state/checkpoint.ts";
 import type { JourneyRoute } from "../../journey-route.ts";
-import { LogFailed, playLogged } from "./logged-play.ts";
-import { type LoggedPlay, type Tables, tracelessJobsIn } from "./traceless-jobs.ts";
+import { firstLoggedPlay, LogFailed, playLogged } from "./logged-play.ts";
+import { type Tables, tracelessJobsIn } from "./traceless-jobs.ts";
 
 type QueueState = Pick<StoreState, "nextJobAtMs">;
 
@@ -45,20 +45,17 @@ export async function noteUnseenEffects(route: JourneyRoute, once: Baseline, twi
 /** Does the same for SQLite and Redis. */
 async function noteLoggedJobs(route: JourneyRoute, once: Baseline): Promise<void> {
   const { request, target } = route;
-  const logs = target.stores.changeLogs();
-  if (logs.length === 0 || request.job) return;
+  const plays = [...(await firstLoggedPlay(route, once))];
+  if (plays.length === 0) return;
   const states = tablesIn(request.settled);
   const tables: Tables = {
     isIgnored: (place) => target.noise.isIgnored(place) || target.noise.varying[place] === "write",
     keysOf: (place) => [...(states.get(place)?.key ?? []), ...(states.get(place)?.unique ?? [])],
   };
-  const plays: LoggedPlay[] = [];
-  while (plays.length < LOGGED_PLAYS) {
-    plays.push(...(await playLogged(route, logs, once, 1)));
-    if (tracelessJobsIn(plays, tables).suspects.length === 0) return;
-  }
+  while (plays.length < LOGGED_PLAYS && tracelessJobsIn(plays, tables).suspects.length > 0)
+    plays.push(...(await playLogged(route, once, 1)));
   const { queues } = tracelessJobsIn(plays, tables);
-  const [, repeat] = queues.length > 0 ? await playLogged(route, logs, once, 2) : [];
+  const [, repeat] = queues.length > 0 ? await playLogged(route, once, 2) : [];
   const added = repeat?.writes.flatMap(({ table, kind }) => (kind === "insert" ? table.name : []));
   for (const place of queues) leaveJobOpen(route, place, added?.includes(place) === true);
 }
