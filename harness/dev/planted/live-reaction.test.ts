@@ -55,6 +55,12 @@ test.each<[string, LiveRun, string | null]>([
   expect(outcomeOf(run, CLEAN).reaction).toBe(reaction);
 });
 
+test("a lost record of a key is found by any harm of its operation", () => {
+  const clean = runOf({ 1: "kept" }, { watched: { footprints: [{ name: ORDERS.name, role: "key record" }] } });
+  expect(outcomeOf(runOf({ 1: "undone" }, failure("stuck")), clean).reaction).toBe("fails");
+  expect(outcomeOf(runOf({ 1: "undone" }, failure("stuck", "race#2")), clean).reaction).toBe("passes");
+});
+
 test("a hidden row harms no table that clean operations write a varying number of times", () => {
   const operations = [CLEAN, runOf({ 1: "kept", 2: "kept" })].flatMap(({ evidence }) => evidence.operations);
   const run = runOf({ 1: "hidden", 2: "kept", 3: "kept", 4: "kept" });

@@ -45,8 +45,12 @@ export function outcomeOf({ evidence, report }: LiveRun, clean: LiveRun): LiveOu
   const found = { harmed, isProved, isExcused: !isProved && promises.every((some) => some.includes("excused")) };
   const attempts = new Set(harms.flatMap(({ operation }) => operation.attempts));
   const ofHarmed = violations.filter((one) => one.attempts.some((id) => attempts.has(id)));
-  // Either harm counts as a detection, because a lost key record appears as a duplicate effect.
-  if (ofHarmed.some(({ harm }) => harm === "twice" || harm === "lost")) return { ...found, reaction: "fails" };
+  // A key's record is no effect. Its loss appears as a duplicate, a wrong response, or a stuck key.
+  const isOfKey = harms.every(({ place }) =>
+    clean.report.watched?.footprints?.some(({ name, role }) => role === "key record" && name === place.name),
+  );
+  if (ofHarmed.some(({ harm }) => isOfKey || harm === "twice" || harm === "lost"))
+    return { ...found, reaction: "fails" };
   if (report.ending !== "done") return notPlanted(`the run ended early: ${report.reasons.join("; ")}`);
   const before = new Set(questionsOf(clean.report).map(({ id }) => id));
   const asks = questionsOf(report).some(
