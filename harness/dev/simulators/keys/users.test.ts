@@ -1,6 +1,7 @@
 import { expect, test } from "vitest";
 import { tryOtherUsers } from "../../../journeys/trials/columns/user/other-users.ts";
-import { type Case, candidatesOf, PAY } from "./shop-route.ts";
+import type { Call } from "./shop.ts";
+import { type Case, candidatesOf, KEY, PAY, shopRoute } from "./shop-route.ts";
 import { byKey, first, ofUser, only, open, reuse, second, seen, withRetry, withTokens } from "./user-cases.ts";
 
 const login = (email: string) => ({ path: "/login", body: { email } });
@@ -87,3 +88,16 @@ test.for<Case>([
     ["repeat A, user=ann2 → 1", open("share their keys")],
   ],
 ])("%s", async ([, setting, lines]) => expect(await candidatesOf(tryOtherUsers, setting)).toEqual(lines));
+
+test.for([
+  [
+    "for the first user's key",
+    (call: Call) => call.key === KEY && call.has("payments"),
+    [expect.stringContaining("gets 409")],
+  ],
+  ["whatever the key", (call: Call) => call.has("payments"), undefined],
+] as const)("a note on a second user who is refused %s", async ([, isRefused, remarks]) => {
+  const { route } = shopRoute({ ...withTokens("bob"), pay: (call) => (isRefused(call) ? 409 : ofUser(call)) });
+  await tryOtherUsers(route);
+  expect(route.run.facts.remarks).toEqual(remarks);
+});
