@@ -174,12 +174,21 @@ test("a write to an SQLite file of the project gets its fault, also behind a rat
   expect(messages).toEqual([expect.stringMatching(/a refused write to orders, the number of new rows in orders is 0/)]);
 });
 
-/** Claims a key, stores an order, and completes the key. An error frees the key, and only `ATOMIC` undoes the order. */
+/**
+ * Claims a key, stores an order, and completes the key. An error frees the key, and only `ATOMIC` undoes the order.
+ * It also holds a lock that expires, and ignores an error at its release.
+ */
 const COMPLETING = `import { createServer } from "node:http";
 import Database from ${JSON.stringify(import.meta.resolve("libsql"))};
 const db = new Database(process.env.FILE);
 db.exec("pragma busy_timeout = 3000; create table if not exists seen (key text primary key, is_done int); create table if not exists orders (total int)");
-const complete = (key) => db.exec("insert into orders values (5)") || db.prepare("update seen set is_done = 1 where key = ?").run(key);
+db.exec("create table if not exists locks (name text primary key, expires_at int)");
+function complete(key) {
+  db.prepare("insert or replace into locks values ('orders', ?)").run(Date.now() + 5000);
+  db.exec("insert into orders values (5)");
+  try { db.exec("delete from locks"); } catch {}
+  db.prepare("update seen set is_done = 1 where key = ?").run(key);
+}
 createServer(({ method, headers: { "idempotency-key": key } }, response) => {
   try {
     if (method === "POST" && db.prepare("insert or ignore into seen values (?, 0)").run(key).changes)

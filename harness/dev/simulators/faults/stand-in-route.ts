@@ -87,7 +87,11 @@ export function standInRoute(sketch: Sketch, situation = "") {
   const request = { ...own, name: "A", response: responseOf(202), ...sketch.request };
   const { target, service } = scriptedService(serve);
   const polls = new Set(sketch.polls);
-  Object.assign(target, { polls: Object.assign(polls, { isQuick: polls.has }), scheduled: {} }, sketch.target);
+  Object.assign(
+    target,
+    { polls: Object.assign(polls, { isQuick: polls.has }), scheduled: {}, stores: { changeLogs: () => [] } },
+    sketch.target,
+  );
   Object.assign(target.state, sketch.state);
   Object.assign(target.waits, sketch.waits);
   Object.assign(target.gate, { sweeps: { on: () => [] } }, sketch.gate);

@@ -160,6 +160,7 @@ function resultOf({ id, route, outcome }: WorldTrial, isSecondPlay: boolean, isA
       record,
       open: [],
       sitesOnTheWay: new Set(),
+      callsAfterAgeing: [],
       base: {},
       trial: {},
       hasTakenEffect: () => hasEffect,

@@ -4,13 +4,13 @@
  */
 import type { StateChange } from "../../../../model/run/state-changes.ts";
 import type { StoreState } from "../../../../model/run/store-state.ts";
-import { baseNameOf } from "../../../../model/run/writes.ts";
+import { baseNameOf, isInRedis } from "../../../../model/run/writes.ts";
 import type { ObservedStep } from "../../../plans/route-plans.ts";
 import type { Baseline } from "../../../play/baselines/baselines.ts";
 import { tablesIn } from "../../../play/state/checkpoint.ts";
 import type { JourneyRoute } from "../../journey-route.ts";
 import { firstLoggedPlay, LogFailed, playLogged } from "./logged-play.ts";
-import { type Tables, tracelessJobsIn } from "./traceless-jobs.ts";
+import { type LoggedPlay, type Tables, tracelessJobsIn } from "./traceless-jobs.ts";
 
 type QueueState = Pick<StoreState, "nextJobAtMs">;
 
@@ -47,6 +47,7 @@ async function noteLoggedJobs(route: JourneyRoute, once: Baseline): Promise<void
   const { request, target } = route;
   const plays = [...(await firstLoggedPlay(route, once))];
   if (plays.length === 0) return;
+  noteTransient(route, plays);
   const states = tablesIn(request.settled);
   const tables: Tables = {
     isIgnored: (place) => target.noise.isIgnored(place) || target.noise.varying[place] === "write",
@@ -58,6 +59,16 @@ async function noteLoggedJobs(route: JourneyRoute, once: Baseline): Promise<void
   const [, repeat] = queues.length > 0 ? await playLogged(route, once, 2) : [];
   const added = repeat?.writes.flatMap(({ table, kind }) => (kind === "insert" ? table.name : []));
   for (const place of queues) leaveJobOpen(route, place, added?.includes(place) === true);
+}
+
+/** No proxy shows the tables of SQLite that a request writes and leaves unchanged, such as a table of locks. */
+function noteTransient({ run: { facts } }: JourneyRoute, plays: readonly LoggedPlay[]): void {
+  const found = plays.flatMap(({ writes, changes }) =>
+    writes.flatMap(({ table: { name } }) =>
+      isInRedis({ table: name }) || changes.some(({ place }) => place === name) ? [] : name,
+    ),
+  );
+  facts.evidence &&= { ...facts.evidence, transient: [...new Set([...facts.evidence.transient, ...found])] };
 }
 
 function leaveJobOpen({ run, requests, target }: JourneyRoute, place: string, isAddedAgain: boolean): void {
