@@ -27,6 +27,15 @@ test.each([
   expect(await commandsOf(files)).toEqual([command, FLASK]);
 });
 
+test("a server of the standard library is found with an empty list of packages", async () => {
+  const code = "import os, sqlite3\nHTTPServer(address, Api).serve_forever()";
+  const { stack } = projectAt(await temporaryFiles({ "requirements.txt": "", "app.py": code }));
+  expect(stack).toMatchObject({
+    command: expect.stringMatching(/python3? app.py$/),
+    libraries: expect.stringContaining("sqlite"),
+  });
+});
+
 test("a server that the project does not install is not proposed", async () => {
   expect(await commandsOf({ "requirements.txt": "flask", Procfile: "web: gunicorn app:app" })).toEqual([FLASK]);
 });

@@ -44,14 +44,14 @@ export function pythonStack(files: ProjectFiles): Stack | null {
   const isAlone = own.length > 0 || ["package.json", "pyproject.toml"].some((one) => files.has(one));
   const requirements = isAlone ? own : ["../requirements.txt"].filter((one) => files.has(one));
   const listed = [...requirements, "pyproject.toml", "Pipfile", "setup.py"].map((one) => files.text(one)).join("\n");
-  const libraries = `${listed}${files.find(/^import sqlite3/) ? "\nsqlite" : ""}`;
+  const libraries = `${listed}${files.find(/^(import|from) (\w+, *)*sqlite3\b/) ? "\nsqlite" : ""}`;
   const commands = pythonCommands(files, listed.toLowerCase());
   // If the folder also holds another kind of project, a documented Python command may only serve its documentation.
   const hasRival = files.paths.some((path) => /(^|\/)(package\.json|go\.mod|pom\.xml|mkdocs\.yml)$/.test(path));
   const documented: Server | null =
     commands[0] === undefined || hasRival ? null : { title: "Python", command: commands[0], root: "." };
   const found = djangoOf(files, libraries) ?? applicationOf(files) ?? scriptOf(files) ?? documented;
-  const isDeclared = listed.trim() !== "" || files.has("manage.py");
+  const isDeclared = own.length > 0 || listed.trim() !== "" || files.has("manage.py");
   // If a subfolder has a package list, that subfolder is the project.
   const hasOtherList = files.paths.some((path) =>
     /(^|\/)(package\.json|requirements\.txt|pyproject\.toml)$/.test(path),
