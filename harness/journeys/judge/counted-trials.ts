@@ -50,10 +50,8 @@ export function routeLineOf({ facts }: RouteGroup, answer: RouteAnswer): string 
 
 export function choicesAt(group: RouteGroup, difference: StateDifference, isAfterFault = false): Question["choices"] {
   const { route, dependency } = routeAt(difference.change.place);
-  // Drop the path inside a JSON column, so that one setting covers all of its fields.
-  const site = [difference.change.place, ...(difference.column?.split("/", 1) ?? [])].join(".");
   if (difference.change.kind !== "call" || !dependency)
-    return choicesFor([site], group.rules, difference.side === "missing");
+    return choicesFor([siteOfDifference(difference)], group.rules, difference.side === "missing");
   const choices = [
     { when: "if it matters, to fail the run", line: lineFor("count", group.rules, difference.change.place) },
     {

@@ -31,6 +31,7 @@ import {
 } from "../../model/run/invariant.ts";
 import { type KeyClass, noCounts, OF_HARMS, type Reconciliation } from "../../model/run/reconciliation.ts";
 import { hasRoutes, type RouteGroup, routeGroupsIn } from "../../model/run/route-group.ts";
+import { isProved, victimsIn } from "./route-defects.ts";
 import { routeProof } from "./route-violation.ts";
 import { routeObstacles } from "./scorecard.ts";
 import { type WeighedTrial, weighedTrials } from "./weighed-trials.ts";
@@ -40,11 +41,28 @@ export interface TrialViolation extends Violation {
   readonly failed: WeighedTrial;
 }
 
+const NOTHING_PROVED: Verdict = {
+  result: "skip",
+  excused: false,
+  isLasting: true,
+  reason:
+    "no route writes anything that counts as an effect, so no duplicate would fail this run. List the table of the effect in `tables.count`, and not in `tables.ignore`",
+};
+
 export const journeyInvariant = { ...JOURNEY_INVARIANT, check: verdictOn };
 
 /** Judges the trials of all routes. `history` is the scenario of `run` that has them. */
 export function judgeTrials(history: History, run: RunHistory): Check {
-  return standingCheck(journeyInvariant, history, checkSafely(journeyInvariant, history), run);
+  const verdict = checkSafely(journeyInvariant, history);
+  const isBlind = verdict.result === "pass" && provesNothing(history, run);
+  return standingCheck(journeyInvariant, history, isBlind ? NOTHING_PROVED : verdict, run);
+}
+
+/** A part of a journey, such as the routes of a pull request, may rightly write only logs. */
+function provesNothing(history: History, { selections }: RunHistory): boolean {
+  if (selections !== undefined || history.run.narrowedBy || history.run.shard) return false;
+  const groups = routeGroupsIn([history]);
+  return groups.some((group) => victimsIn(group).length > 0) && !groups.some(isProved);
 }
 
 export function violationsIn({ verdict }: Check): readonly TrialViolation[] {

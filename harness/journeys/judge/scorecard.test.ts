@@ -9,6 +9,7 @@ import type { StateChange } from "../../model/run/state-changes.ts";
 import { missedGap } from "../../model/run/trial-situation.ts";
 import { runSummaryOf } from "../../report/reporters/run-summary.ts";
 import { CandidateLog } from "../play/candidate-log.ts";
+import { choicesAt } from "./counted-trials.ts";
 
 const evidence = { holdsKey: [], keyRecords: [], polled: [], transient: [], caches: [], numbers: {} };
 const WAYS = {
@@ -242,4 +243,21 @@ test("a route with uncounted effects loses its ticks, but neither its pass nor i
   const { ticks, cells, routes } = judged(route(once, trials, { hasUncountedEffects: true }));
   expect([ticks, routes[0]?.result]).toEqual([[], "pass"]);
   expect(cells.filter(({ state }) => state === "impossible")).toHaveLength(OTHERS.length);
+});
+
+test("a run in which no defect could fail any route does not pass", () => {
+  const once = [row("orders", { total: "5" })];
+  const one = route(
+    once,
+    PLAYED.map((situation) => trial(situation, once)),
+  );
+  const ignoring = { ...one, rules: { ...one.rules, ignore: ["orders"] } };
+  expect([judged(one).verdict, judged(ignoring).verdict]).toEqual(["pass", "inconclusive"]);
+});
+
+test("an answer about a field of a JSON column leaves its other fields alone", () => {
+  const change = row("customers", { "doc/tries": "2", "doc/balance": "5" });
+  const difference = { change, side: "other", column: "doc/tries", actual: "2", expected: "1" } as const;
+  const lines = choicesAt(route([change], []), difference).map(({ line }) => line);
+  expect(lines).toContain('tables.ignore: ["customers.doc/tries"]');
 });

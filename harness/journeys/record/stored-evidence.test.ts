@@ -18,3 +18,13 @@ test.each([
   ]);
   expect(storedEvidence(requests).keyRecords).toEqual(expected);
 });
+
+test.each([
+  ["a long hash", "5e".repeat(32), ["saved"]],
+  ["a random id", "5e".repeat(16), []],
+])("a table has a record of keys without the key: the response under %s", (_, id, expected) => {
+  const requests = sketchedRequests([
+    { path: "/orders", key: KEY, reply, writes: { saved: { id, response: JSON.stringify(reply) } } },
+  ]);
+  expect(storedEvidence(requests).keyRecords).toEqual(expected);
+});

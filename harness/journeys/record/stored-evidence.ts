@@ -23,6 +23,8 @@ import type { JourneyRequest } from "./journey-requests.ts";
 const INSIDE_CHARACTERS_MIN = 8;
 const FIELDS_MAX = 3;
 const HASH = /^(\\x)?[\da-f]{32,1024}$/i;
+/** Longer than a random UUID without its dashes. */
+const LONG_HASH = /[\da-f]{40}/i;
 /** A mail address, a phone number, four words, or a sentence of a script without spaces. */
 const FOR_A_PERSON = /\w@[\w-]+\.\w|^\+\d{7,15}$|\p{L}(\s+\S{1,40}){3}|\p{Lo}{6}/u;
 
@@ -46,7 +48,7 @@ export function storedEvidence(
     holdsKey: placesOf(keyed),
     keyRecords: placesOf([
       ...keyed.filter(({ request, row }) => storesResponseOf(request, row) || isBare(row, request)),
-      ...ofHiddenKeys.filter(({ request, row }) => isExpiringResponse(row, request)),
+      ...ofHiddenKeys.filter(({ request, row }) => isHiddenRecord(row, request)),
     ]),
     messages: placesOf(written.filter(({ row }) => isMessage(row))),
     numbers,
@@ -73,12 +75,17 @@ export function keyColumnsOf({ before, after = {} }: ChangedRow, { key }: Journe
 }
 
 /**
- * A key layer may name its record by a hash of several values, or at random. Such a record is a new Redis key that
- * expires, and holds the whole response. A cached object or a reservation has an id of that response in its name.
+ * A key layer may name its record by a hash of several values, or at random. Such a record is new, and holds the whole
+ * response. In Redis, it expires. In a table, a long hash identifies it. A cached object or a reservation has an id of
+ * that response in its name.
  */
-function isExpiringResponse(row: ChangedRow, request: JourneyRequest): boolean {
-  const { key: name, expires } = row.after ?? {};
-  if (row.before || !name || !expires || !isInRedis({ table: row.place })) return false;
+function isHiddenRecord(row: ChangedRow, request: JourneyRequest): boolean {
+  const { table, after = {} } = row;
+  const identity = [...table.key, ...(table.unique ?? [])].flatMap((column) => after[column] ?? []);
+  const name = isInRedis({ table: row.place })
+    ? after["expires"] && after["key"]
+    : identity.find((one) => LONG_HASH.test(one));
+  if (row.before || !name || table.dependency) return false;
   const fields = bodyFields(request.response.body.text, "");
   const values = [...fields.keys()].flatMap((pointer) => fieldText(fields, pointer) || []);
   return storesResponseOf(request, row) && !values.some((value) => contains(name, value));

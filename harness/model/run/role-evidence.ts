@@ -8,7 +8,7 @@ export interface RoleEvidence {
   readonly holdsKey: readonly string[];
   /**
    * The tables that store an idempotency key with its response, or with nothing but timestamps and hashes. If no table
-   * shows the key, the expiring copies of the response in Redis.
+   * shows the key, the copies of the response that expire in Redis, or that a hash identifies.
    */
   readonly keyRecords: readonly string[];
   /** The tables that the service reads without a request, such as a job queue. */
