@@ -96,7 +96,7 @@ test.for([
     [expect.stringContaining("gets 409")],
   ],
   ["whatever the key", (call: Call) => call.has("payments"), undefined],
-] as const)("a note on a second user who is refused %s", async ([, isRefused, remarks]) => {
+] as const)("the note when a second user is refused %s", async ([, isRefused, remarks]) => {
   const { route } = shopRoute({ ...withTokens("bob"), pay: (call) => (isRefused(call) ? 409 : ofUser(call)) });
   await tryOtherUsers(route);
   expect(route.run.facts.remarks).toEqual(remarks);

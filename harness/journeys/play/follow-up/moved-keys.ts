@@ -71,7 +71,7 @@ export function suspectsIn(wrong: Played): readonly string[] {
   return sites.every((site) => keys.has(site)) ? sites : [];
 }
 
-/** The smallest move of the stored times, in seconds, that changes a key of each site. Undefined if there is none. */
+/** Returns by how many seconds the stored times must move until each call gets another key. Undefined if none does. */
 export async function moveThatChanges(
   sites: readonly string[],
   wrong: Keys,
