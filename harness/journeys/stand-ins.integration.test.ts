@@ -28,7 +28,7 @@ test("only a call to a stand-in costs a tick, and the address of a mock fails no
   }).toEqual({
     unmocked: ["POST /charges", "POST /deposits", "POST /quotes", "POST /transfers"],
     uncounted: ["POST /charges", "POST /deposits", "POST /transfers"],
-    blocked: ["POST /charges"],
+    blocked: ["POST /charges", "POST /transfers"],
     onOneReplica: ["POST /payouts"],
     failed: ["POST /grants"],
   });

@@ -19,6 +19,11 @@ export interface UnmockedCall {
   readonly key?: string | undefined;
 }
 
+/** Whether only a socket has shown the call with this `route`. */
+export function isOfPort(route: string): boolean {
+  return route.startsWith("port ");
+}
+
 /** A line of the hooks: the server's port, the method, the path, and the key. */
 const NOTE = /^(\d+) (\S+) (?:\w+:\/\/[^/\s]*)?([^?\s]*)\S* (.*)$/gm;
 

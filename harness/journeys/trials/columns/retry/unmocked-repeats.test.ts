@@ -1,9 +1,9 @@
 import { expect, test } from "vitest";
 import { isSentAgain, writesAmong } from "./unmocked-repeats.ts";
 
-test("reads, unknown calls, and forwarded requests may be repeated", () => {
-  const writes = ["POST /v1/charges", "POST /authorize", "POST /", "PATCH /stock/*"];
-  const others = ["GET /rates", "PUT /plans/*", "port 4100", "POST /orders/*/pay"];
+test("reads and forwarded requests may be repeated, but not a call that no hook has read", () => {
+  const writes = ["POST /v1/charges", "POST /authorize", "POST /", "PATCH /stock/*", "port 4100"];
+  const others = ["GET /rates", "PUT /plans/*", "POST /orders/*/pay"];
   const calls = [...writes, ...others, ...writes].map((route) => ({ route }));
   expect(writesAmong(calls, "POST /api/orders/{id}/pay")).toEqual(writes);
 });

@@ -1,6 +1,6 @@
 /** Keeps a route from passing if its repeat sends a write again to a server that is no mock. */
 
-import type { UnmockedCall } from "../../../../service/hooks/unmocked-calls.ts";
+import { isOfPort, type UnmockedCall } from "../../../../service/hooks/unmocked-calls.ts";
 import { sequenceTrial } from "../../../plans/route-plans.ts";
 import { POLL_MS_MAX } from "../../../play/background/polls.ts";
 import type { JourneyRoute } from "../../journey-route.ts";
@@ -22,17 +22,20 @@ export async function noteUnmockedRepeats(route: JourneyRoute): Promise<void> {
   for (const call of writes.filter((one) => isSentAgain(one, first, second)))
     run.candidates.leaveOpen(
       { situation: "retry", id: `a second ${call} that reaches no mock` },
-      `a repeat sends ${call} again, to a server that is no mock. Add a mock to \`dependencies\`, and pass its address in \`start.env\``,
+      `a repeat ${isOfPort(call) ? `calls ${call} again, which` : `sends ${call} again, to a server that`} is no mock. Add a mock to \`dependencies\`, and pass its address in \`start.env\``,
       { blocksPass: true },
     );
 }
 
-/** Lists the routes whose second call may have a second effect. A call like the route `own` may only forward it. */
+/**
+ * Lists the routes whose second call may have a second effect. That includes a port whose calls no hook has read. A
+ * call like the route `own` may only forward it.
+ */
 export function writesAmong(calls: readonly UnmockedCall[], own: string): readonly string[] {
   const wordsOf = (route: string): string => route.replace(/^\S+ |\/[:{*][^/]*/g, "");
   const mayForward = (route: string): boolean => wordsOf(route) !== "/" && wordsOf(own).endsWith(wordsOf(route));
   const routes = new Set(calls.map(({ route }) => route));
-  return [...routes].filter((route) => /^(POST|PATCH) /.test(route) && !mayForward(route));
+  return [...routes].filter((route) => isOfPort(route) || (/^(POST|PATCH) /.test(route) && !mayForward(route)));
 }
 
 /** Whether the repeat makes all calls to this route again. The server can recognise one that has its earlier key. */
