@@ -76,19 +76,22 @@ export function keyColumnsOf({ before, after = {} }: ChangedRow, { key }: Journe
 
 /**
  * A key layer may name its record by a hash of several values, or at random. Such a record is new, and holds the whole
- * response. In Redis, it expires. In a table, a long hash identifies it. A cached object or a reservation has an id of
- * that response in its name.
+ * response. In Redis, it expires. In a table, a long hash identifies it, and `checkHiddenRecords` tests that. A cached
+ * object or a reservation has an id of that response in its name.
  */
 function isHiddenRecord(row: ChangedRow, request: JourneyRequest): boolean {
   const { table, after = {} } = row;
-  const identity = [...table.key, ...(table.unique ?? [])].flatMap((column) => after[column] ?? []);
-  const name = isInRedis({ table: row.place })
-    ? after["expires"] && after["key"]
-    : identity.find((one) => LONG_HASH.test(one));
+  const name = isInRedis({ table: row.place }) ? after["expires"] && after["key"] : hashOf(row);
   if (row.before || !name || table.dependency) return false;
   const fields = bodyFields(request.response.body.text, "");
   const values = [...fields.keys()].flatMap((pointer) => fieldText(fields, pointer) || []);
   return storesResponseOf(request, row) && !values.some((value) => contains(name, value));
+}
+
+/** The long hash that identifies the row, if it has one. */
+export function hashOf({ table, after = {} }: ChangedRow): string | undefined {
+  const identity = [...table.key, ...(table.unique ?? [])].flatMap((column) => after[column] ?? []);
+  return identity.find((one) => LONG_HASH.test(one));
 }
 
 function storesResponseOf(request: JourneyRequest, row: ChangedRow): boolean {

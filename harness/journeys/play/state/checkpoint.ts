@@ -57,17 +57,23 @@ export function holds({ states }: Checkpoint, text: string): boolean {
   return states.some(({ tables }) => [...tables.values()].some(({ rows }) => hasText(rows, text)));
 }
 
+type RowName = Pick<ChangedRow, "place" | "id">;
+
 /** Copies a checkpoint with other values in some cells of one row. */
-export function withCells(
-  checkpoint: Checkpoint,
-  { place, id }: Pick<ChangedRow, "place" | "id">,
-  cells: Row,
-): Checkpoint {
+export function withCells(checkpoint: Checkpoint, name: RowName, cells: Row): Checkpoint {
+  return withRow(checkpoint, name, (row) => ({ ...row, ...cells }));
+}
+
+export function withoutRow(checkpoint: Checkpoint, name: RowName): Checkpoint {
+  return withRow(checkpoint, name, () => undefined);
+}
+
+function withRow(checkpoint: Checkpoint, { place, id }: RowName, edit: (row: Row) => Row | undefined): Checkpoint {
   const states = checkpoint.states.map((state) => {
     const table = state.tables.get(place);
     const row = table?.rows.get(id);
     if (table === undefined || row === undefined) return state;
-    const rows = withEdits(table.rows, [[id, { ...row, ...cells }]]);
+    const rows = withEdits(table.rows, [[id, edit(row)]]);
     return { ...state, tables: new Map(state.tables).set(place, { ...table, rows }) };
   });
   return { ...checkpoint, states };

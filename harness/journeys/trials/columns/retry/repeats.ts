@@ -9,6 +9,7 @@ import { POLL_MS_MAX } from "../../../play/background/polls.ts";
 import type { Baseline } from "../../../play/baselines/baselines.ts";
 import { callCountOf } from "../../../play/baselines/baselines.ts";
 import type { JourneyRoute } from "../../journey-route.ts";
+import { checkHiddenRecords } from "./hidden-records.ts";
 import { noteUnseenEffects } from "./unseen-effects.ts";
 
 const REPEATS_AFTER_SURPLUS = 6;
@@ -21,6 +22,7 @@ export async function learnRepeat(route: JourneyRoute): Promise<void> {
   const { run, name, baselines, learnt, comparison, requests } = route;
   await baselines.of([]);
   const [once, twice] = [await baselines.of([name]), await baselines.of([name, name])];
+  await checkHiddenRecords(route);
   await noteUnseenEffects(route, once, twice);
   learnt.results.learnFromRepeat(twice.play.outcomes, run.judge.sideTablesOf(run.record()));
   const added = comparison.differences(twice.trial.end.changes, once.trial.end.changes).map(({ change }) => change);
