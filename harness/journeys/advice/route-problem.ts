@@ -244,6 +244,7 @@ function occasionOf({ trial, partner, keyUse }: Outcome): string {
   const { kind, fault, end, sent, plan } = trial;
   const start = plan?.start && "after" in plan.start ? plan.start : undefined;
   if (end.identity?.name === RETRY_AFTER_429.name) return "after a 429 of the service's own rate limit";
+  if (start?.otherKeys !== undefined) return `after ${start.otherKeys} requests with other keys`;
   if (start?.hasEvicted) return "after Redis has evicted its key";
   if (end.identity?.family === "database-crash") return "after a crash of the database";
   if (start?.agedMs !== undefined) return `when its key is ${spanText(start.agedMs)} old`;

@@ -88,6 +88,7 @@ function obstacleOf({ trial, violation }: FailedTrial): NoScript | undefined {
   if (trial.sent.some(isJobName)) return { whyNot: "this failure needs time to pass" };
   if (plan?.flow) return { whyNot: "a script cannot interleave two flows. Send the requests of the trigger by hand" };
   if (plan?.story === AFTER_RATE_LIMIT) return { whyNot: "this failure needs enough requests to reach the rate limit" };
+  if ("otherKeys" in start) return { whyNot: "this failure needs enough requests to fill the store of keys" };
   if (end.bound || plan?.batch || violation.rule)
     return { whyNot: "a script cannot check a rule, a batch, or a bound on effects" };
   if (fault || end.identity?.family === "database-crash" || steps.some((step) => step.do === "fail"))

@@ -88,6 +88,7 @@ export function identityOf(plan: TrialPlan, facts: Pick<RouteFacts, "route" | "r
   if (next?.do === "deliver" && next.agedMs !== undefined) return JOB_AFTER_ITS_END;
   if (plan.crossesReplicas) return { family: "late-repeat", name: "a repeat on another replica" };
   if (start && "agedMs" in start) return { family: "retention", name: "a repeat with an old key" };
+  if (start && "otherKeys" in start) return { family: "retention", name: "a repeat after many other keys" };
   if (start && "hasCrashed" in start)
     return { family: "database-crash", name: "a repeat after a crash of the database" };
   if (start && "hasEvicted" in start) return { family: "database-crash", name: "a repeat after an eviction" };

@@ -220,6 +220,8 @@ export interface AfterRequest {
   readonly hasCrashed?: true;
   /** Redis evicts the keys of that request before the trial begins. */
   readonly hasEvicted?: true;
+  /** The number of requests with other keys that come before the trial begins. */
+  readonly otherKeys?: number;
 }
 
 /** A starting state that is reached by sending `repeats` similar requests first. */

@@ -10,7 +10,7 @@ import { isFirstAccepted, type Repair, type Seen } from "./seen.ts";
 
 type Words = Pick<Repair, "id" | "title" | "text">;
 
-type Situation = "retention" | "crash" | "eviction" | "recovery" | "limit" | "replica" | "lease";
+type Situation = "retention" | "capacity" | "crash" | "eviction" | "recovery" | "limit" | "replica" | "lease";
 
 const REPAIRS = {
   deadlock: {
@@ -42,6 +42,11 @@ const REPAIRS = {
     id: "keep-keys-longer",
     title: "keep a completed key for the whole retention",
     text: "The end of its lease must not remove it. Check the condition of the cleanup, and the expiry of the key.",
+  },
+  capacity: {
+    id: "keep-keys-longer",
+    title: "delete keys by their age, and not by their number",
+    text: "Other requests have pushed this key out of the store. Keep each key for the whole retention.",
   },
   crash: {
     id: "durable-keys",
@@ -106,6 +111,7 @@ function goesOnAfterRollback(seen: Seen): boolean {
 function causeOf({ trial: { plan, fault, end }, violation }: Seen): keyof typeof REPAIRS | undefined {
   if (plan?.crossesReplicas) return "replica";
   if (plan?.patienceMs !== undefined) return violation.harm === "twice" ? undefined : "lease";
+  if (plan?.start && "otherKeys" in plan.start) return "capacity";
   if (end.identity?.family === "retention") return "retention";
   if (plan?.start && "hasEvicted" in plan.start) return "eviction";
   if (end.identity?.family === "database-crash") return "crash";

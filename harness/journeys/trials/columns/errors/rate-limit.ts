@@ -3,24 +3,20 @@
  * must be served once the limit has ended. A key layer that stores the 429 refuses it for ever.
  */
 
-import { randomBytes } from "node:crypto";
 import { onceFor } from "../../../../core/once-for.ts";
+import type { ReadResponse } from "../../../../model/run/route-facts.ts";
 import { AFTER_RATE_LIMIT } from "../../../../model/run/trial-identity.ts";
 import type { TrialPlan } from "../../../../model/run/trial-plan.ts";
 import { sequenceTrial } from "../../../plans/route-plans.ts";
 import { patienceMsOf } from "../../../play/ending/ending.ts";
-import { type Play, TOO_MANY_REQUESTS } from "../../../play/play.ts";
-import type { FixedRequest } from "../../../play/route-requests.ts";
+import { TOO_MANY_REQUESTS } from "../../../play/play.ts";
 import type { RestorableTarget } from "../../../play/service/restorable-target.ts";
 import { takeSteps } from "../../../play/steps/play-steps.ts";
-import { copyOf } from "../../experiments/requests/variants.ts";
+import { CLIENTS, sendOtherKeys } from "../../experiments/requests/other-keys.ts";
 import { hasOwnKey, type JourneyRoute, type Phase } from "../../journey-route.ts";
-import { freshKey, withFreshKey } from "../../keys/key-place.ts";
 import type { Screened } from "../../keys/key-play.ts";
 
-/** The most requests. Only a few go at once, because more could fill the service's pool of connections. */
-export const CLIENTS = { quick: 48, whole: 120, atOnce: 6 };
-/** Each service gets those requests at one route. Such a word in its code only adds the other routes. */
+/** Each service gets the requests at one route. Such a word in its code only adds the other routes. */
 const RATE_LIMIT = /\b429\b|rate.?limit|throttl|too.?many.?requests/i;
 
 const RETRY = { situation: "errors", id: "a retry after the rate limit" } as const;
@@ -46,51 +42,34 @@ export async function retryAfterRateLimit(route: JourneyRoute, clientsMax: numbe
   if (plan === undefined) return undefined;
   // A restart ends a limit that counts in memory.
   const { end } = await plays.send({ ...plan, kind: "clean" }, (play) => takeSteps(play, 0), { restarts: true });
-  const [isRefused = false, isLimited = false] = end.responses.map(({ status }) => status === TOO_MANY_REQUESTS);
-  if (isRefused && isLimited) {
+  const [isRefused = false, isStillLimited = false] = end.responses.map(isLimited);
+  if (isRefused && isStillLimited) {
     run.candidates.leaveOpen(RETRY, STILL_LIMITED);
     // Without this state, a saved trial cannot count as repaired.
     checkpoints.delete(AFTER_RATE_LIMIT);
   }
-  return { isSuspect: isRefused && !isLimited, plan: () => plan };
+  return { isSuspect: isRefused && !isStillLimited, plan: () => plan };
 }
 
 /**
  * Saves the state in which a refused client has waited for all of its patience, and plans its retries. The recorded
  * request comes between them, and shows that the limit has ended.
  */
-async function afterRefusal(route: JourneyRoute, clientsMax: number): Promise<TrialPlan | undefined> {
+async function afterRefusal(route: JourneyRoute, count: number): Promise<TrialPlan | undefined> {
   const { name, plays, requests, target, learnt } = route;
   const play = await plays.begin(sequenceTrial("clean", [name]));
-  const clients = Array.from({ length: clientsMax }, (_, at) => withNewKey(route, `(client ${at + 1})`));
-  for (const client of clients) requests.set(client.name, client);
-  try {
-    const refused = await firstRefused(play, clients);
-    await target.waits.drain(learnt.quietMs);
-    if (refused === undefined) return undefined;
-    await play.ageTo(Math.min(patienceMsOf(play), play.retentionMs / 2), false);
-    await plays.keepAs(AFTER_RATE_LIMIT);
-    const retry = `${name} with the key of a 429`;
-    requests.set(retry, { ...refused, name: retry });
-    const sent = [retry, name, retry];
-    return sequenceTrial("repeat", sent, { story: AFTER_RATE_LIMIT, staysOnReplica: true, expects: [[retry, name]] });
-  } finally {
-    for (const client of clients) requests.delete(client.name);
-  }
+  const sent = await sendOtherKeys(route, play, { count, isEnough: (responses) => responses.some(isLimited) });
+  const refused = sent.find(({ response }) => isLimited(response))?.request;
+  await target.waits.drain(learnt.quietMs);
+  if (refused === undefined) return undefined;
+  await play.ageTo(Math.min(patienceMsOf(play), play.retentionMs / 2), false);
+  await plays.keepAs(AFTER_RATE_LIMIT);
+  const retry = `${name} with the key of a 429`;
+  requests.set(retry, { ...refused, name: retry });
+  const more = { story: AFTER_RATE_LIMIT, staysOnReplica: true, expects: [[retry, name]] } as const;
+  return sequenceTrial("repeat", [retry, name, retry], more);
 }
 
-async function firstRefused(play: Play, clients: readonly FixedRequest[]): Promise<FixedRequest | undefined> {
-  for (let from = 0; from < clients.length && !play.isHanging; from += CLIENTS.atOnce) {
-    const names = clients.slice(from, from + CLIENTS.atOnce).map(({ name }) => name);
-    const responses = await play.send(names, 0, { isOneReplica: true });
-    const { member } = responses.find(({ status }) => status === TOO_MANY_REQUESTS) ?? {};
-    if (member !== undefined) return clients.find(({ name }) => name === member);
-  }
-  return undefined;
-}
-
-function withNewKey({ request }: JourneyRoute, words: string): FixedRequest {
-  const { key: old = "" } = request;
-  const key = freshKey(old, randomBytes(4).toString("hex"));
-  return { ...copyOf(request, words, withFreshKey(request.request, old, key)), key };
+function isLimited(response: ReadResponse | undefined): boolean {
+  return response?.status === TOO_MANY_REQUESTS;
 }

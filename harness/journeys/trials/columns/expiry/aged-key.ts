@@ -11,7 +11,7 @@ import { Play } from "../../../play/play.ts";
 import type { Checkpoint } from "../../../play/state/checkpoint.ts";
 import { requestOfJob } from "../../../record/jobs/job-run.ts";
 import { type JourneyRoute, join } from "../../journey-route.ts";
-import { deletesOldRows } from "./cleanup-in-code.ts";
+import { deletesByCount, deletesOldRows } from "./cleanup-in-code.ts";
 
 /** How long to wait for the next run of the service's cleanup job, with and without `--quick`. */
 export const CLEANUP_MS_MAX = { quick: 16_000, whole: 65_000 };
@@ -60,6 +60,26 @@ export async function justCompleted({ name, baselines, plays, target, learnt }: 
   return target.state.checkpoint();
 }
 
+/** Whether a retry duplicates an effect of the first request. The stores must be in the state `base`. */
+export async function runsAgainIn(route: JourneyRoute, base: Checkpoint): Promise<boolean> {
+  const { run, name, target, plays, baselines, learnt } = route;
+  const play = new Play(route, sequenceTrial("repeat", [name], { expects: [[]] }), base);
+  target.gate.reset();
+  await play.send([name], 0);
+  // Detect a replay by the request's own statements, because skipping time may also trigger background jobs that write.
+  const { observed } = target.gate;
+  const isReplay = observed.length > 0 && observed.every(({ at, isDurable }) => !isDurable && at.kind !== "write");
+  if (isReplay || play.open.length > 0) return false;
+  await plays.lookBeforeJobs(play);
+  if ((await baselines.of([name])).points.some(({ at }) => at.isLate))
+    await target.waits.settle(learnt.quietMs, POLL_MS_MAX);
+  const changes = await play.look();
+  const { level, places } = run.judge.review(run.record(), play.record());
+  const usual = baselines.trials[0]?.end.changes ?? [];
+  const again = changes.filter(({ place, kind }) => usual.some((one) => one.place === place && one.kind === kind));
+  return level === "failure" && again.some(({ place }) => places.includes(place));
+}
+
 /**
  * Makes the key `ms` older for `idemproof again`.
  * The service has only started, so this first waits to observe its cleanup job.
@@ -98,11 +118,23 @@ export function hasCleanupInSource(route: JourneyRoute): boolean {
   return tablesOfKey(route).some((table) => texts.some(({ text }) => deletesOldRows(text, table)));
 }
 
+/** Whether a statement, or the source code, deletes all but the newest idempotency keys. */
+export async function hasCountedCleanup(route: JourneyRoute): Promise<boolean> {
+  const { points } = await route.baselines.of([route.name]);
+  const texts = [
+    ...points.flatMap(({ at }) => at.statement?.name ?? []),
+    ...(await sweepsOf(route)).map(({ name }) => name),
+    ...cleanupsOf(route).flatMap(({ statements }) => statements),
+    ...(route.service.target.texts?.() ?? []).map(({ text }) => text),
+  ];
+  return tablesOfKey(route).some((table) => texts.some((text) => deletesByCount(text, table)));
+}
+
 /**
  * Lists the tables that hold the route's idempotency key. If no table has the key in plain text, it lists all tables
  * into which the request inserts, because any of them may hold a hash of the key.
  */
-function tablesOfKey(route: JourneyRoute): readonly string[] {
+export function tablesOfKey(route: JourneyRoute): readonly string[] {
   const holders = (route.run.facts.evidence?.holdsKey ?? []).filter((place) => placesOfKey(route).includes(place));
   return (holders.length > 0 ? holders : placesOfKey(route)).map(baseNameOf);
 }

@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
-import { SLOW_CLEANUP, unplayedCleanup } from "./cleanup.ts";
+import { COUNTED_CLEANUP, SLOW_CLEANUP, unplayedCleanup } from "./cleanup.ts";
 
-const NONE = { isPolled: false, isInSource: false, forgetsKeys: false, requestDeletes: false };
+const NONE = { isPolled: false, isInSource: false, isByCount: false, forgetsKeys: false, requestDeletes: false };
 
 test.for([
   [{}, expect.objectContaining({ id: "no-cleanup" })],
@@ -10,6 +10,7 @@ test.for([
   [{ isInSource: true, requestDeletes: true }, SLOW_CLEANUP],
   [{ isInSource: true, forgetsKeys: true, requestDeletes: true }, undefined],
   [{ isInSource: true, isPolled: true }, undefined],
+  [{ isByCount: true, isPolled: true }, COUNTED_CLEANUP],
   [{ forgetsKeys: true }, undefined],
   [{ unwokenJob: "JOB a" }, "JOB a did not run, and may remove keys"],
   [{ unwokenJob: "JOB a", isPolled: true }, undefined],

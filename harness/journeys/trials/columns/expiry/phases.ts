@@ -1,6 +1,8 @@
 /** The kinds of trials in the column `expiry`, in their order. */
 
 import type { CellList } from "../listed-phase.ts";
+import { ifKey, RARE } from "../phase-sizes.ts";
+import { tryFullStore } from "./full-store.ts";
 import { tryRetention } from "./retention-trials.ts";
 
 /**
@@ -16,6 +18,14 @@ export const EXPIRY: CellList["phases"] = [
     after: ["late repeats"],
     scenarios: ["expired-retention"],
     isBasic: true,
+    needsFirstEnvironment: true,
+  },
+  {
+    title: "a full store of keys",
+    play: tryFullStore,
+    size: ifKey(RARE),
+    effort: 8,
+    scenarios: ["expired-retention"],
     needsFirstEnvironment: true,
   },
 ];

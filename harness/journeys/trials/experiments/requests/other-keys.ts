@@ -1,0 +1,44 @@
+/** Sends the route's request many times, each with a new idempotency key, as many clients would. */
+
+import { randomBytes } from "node:crypto";
+import type { ReadResponse } from "../../../../model/run/route-facts.ts";
+import type { Play } from "../../../play/play.ts";
+import type { FixedRequest } from "../../../play/route-requests.ts";
+import type { JourneyRoute } from "../../journey-route.ts";
+import { freshKey, withFreshKey } from "../../keys/key-place.ts";
+import { copyOf } from "./variants.ts";
+
+/** The most requests. Only a few go at once, because more could fill the service's pool of connections. */
+export const CLIENTS = { quick: 48, whole: 120, atOnce: 6 };
+
+interface Crowd {
+  readonly count: number;
+  /** Whether to stop after the requests that went together, and got these responses. */
+  isEnough(responses: readonly ReadResponse[]): boolean;
+}
+
+/** Returns each request that was sent, with its response. */
+export async function sendOtherKeys(route: JourneyRoute, play: Play, { count, isEnough }: Crowd) {
+  const sent: { readonly request: FixedRequest; readonly response: ReadResponse | undefined }[] = [];
+  const clients = Array.from({ length: count }, (_, at) => withNewKey(route, `(client ${at + 1})`));
+  for (const client of clients) route.requests.set(client.name, client);
+  try {
+    while (sent.length < count && !play.isHanging) {
+      const some = clients.slice(sent.length, sent.length + CLIENTS.atOnce);
+      const names = some.map(({ name }) => name);
+      const responses = await play.send(names, 0, { isOneReplica: true });
+      for (const request of some)
+        sent.push({ request, response: responses.find((one) => one.member === request.name) });
+      if (isEnough(responses)) break;
+    }
+    return sent;
+  } finally {
+    for (const client of clients) route.requests.delete(client.name);
+  }
+}
+
+function withNewKey({ request }: JourneyRoute, words: string): FixedRequest {
+  const { key: old = "" } = request;
+  const key = freshKey(old, randomBytes(4).toString("hex"));
+  return { ...copyOf(request, words, withFreshKey(request.request, old, key)), key };
+}

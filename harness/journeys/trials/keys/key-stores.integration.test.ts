@@ -1,0 +1,49 @@
+import { randomUUID } from "node:crypto";
+import { readFile } from "node:fs/promises";
+import { join } from "node:path";
+import { expect, test } from "vitest";
+import { idemproof } from "../../../dev/testing/command.ts";
+import { temporaryFiles } from "../../../dev/testing/temporary-files.ts";
+import { reportSchema } from "../../../report/report.ts";
+
+const SERVER = join(import.meta.dirname, "../../../dev/testing/key-store-server.js");
+const SLOW = { timeout: 200_000 };
+
+async function run(routes: readonly string[], only: string) {
+  const env = { PORT: "${port}", DATABASE_URL: "${postgres}" };
+  const target = {
+    name: "key-stores",
+    start: { command: `exec node ${SERVER}`, env, ready: "GET /health", replicas: 1 },
+    journeys: { smoke: { file: "smoke.journey.yaml", environments: 1 } },
+  };
+  const steps = routes.map((route) => ({
+    request: { method: "POST", path: `/${route}`, headers: { "idempotency-key": randomUUID() }, body: {} },
+  }));
+  const directory = await temporaryFiles({
+    "target.yaml": JSON.stringify(target),
+    "smoke.journey.yaml": JSON.stringify({ steps }),
+  });
+  const { stdout } = await idemproof(["run", ".", "--quick", "--json", "--only", only], { directory });
+  return { stdout, directory, rows: reportSchema.parse(JSON.parse(stdout)).routes ?? [] };
+}
+
+test("a store of only the newest keys fails, or gets no tick if no trial fills it", SLOW, async () => {
+  const { stdout, directory, rows } = await run(["right", "newest", "roomy"], "expired-retention");
+  expect(rows.map(({ cells }) => cells?.find(({ situation }) => situation === "expiry"))).toMatchObject([
+    { state: "pass" },
+    { state: "fail" },
+    { state: "limit", reason: expect.stringContaining("keeps only the newest keys") },
+  ]);
+  expect(stdout).toContain("delete keys by their age");
+  expect((await idemproof(["again"], { directory })).stdout).toContain("0 fixed, 1 failed again");
+});
+
+test("a table of responses under a hash is a record of keys only if a retry needs its row", SLOW, async () => {
+  const { rows, directory } = await run(["hashed", "receipts"], "retry-after-answer");
+  expect(rows.map(({ result }) => result)).toEqual(["pass", "fail"]);
+  const history = await readFile(join(directory, "reports/latest/history.ndjson"), "utf8");
+  expect(history.match(/(?<="keyRecords":)\[.*?\]/g)?.toSorted()).toEqual([
+    '["bravo","omega","receipts"]',
+    '["bravo","omega"]',
+  ]);
+});
