@@ -19,6 +19,15 @@ const NAMES: Readonly<Record<string, (key: string) => string | undefined>> = {
   "/folds-mixed": (key) => key.toLowerCase(),
 };
 
+const INVALID: Reply = [400, { error: "expected a positive amount" }];
+
+/** What a route that validates first does to the record of the key, whoever has claimed it. */
+const ON_INVALID: Readonly<Record<string, string>> = {
+  "/validates-first": "delete from idempotency_keys where name = $1 and reply is null",
+  "/frees-used-key": "delete from idempotency_keys where name = $1",
+  "/overwrites-reply": `update idempotency_keys set reply = '${JSON.stringify(INVALID)}' where name = $1`,
+};
+
 const pool = new pg.Pool({ connectionString: process.env["DATABASE_URL"] });
 pool.on("error", () => undefined);
 await pool.query(`select pg_advisory_xact_lock(1);
@@ -31,6 +40,10 @@ async function respond({ url = "", headers }: IncomingMessage, payload: string):
   const own = url in NAMES ? NAMES[url]?.(key) : key;
   if (own === undefined) return order(payload);
   const name = `${url} ${own}`;
+  if (url in ON_INVALID && JSON.parse(payload).amount < 0) {
+    await pool.query(ON_INVALID[url] ?? "", [name]);
+    return INVALID;
+  }
   const [stored] = (await pool.query("select * from idempotency_keys where name = $1", [name])).rows;
   if (stored) return replyToUsedKey(url, stored, payload);
   const claim = (one: string) => pool.query("insert into idempotency_keys values ($1, $2)", [one, payload]);
@@ -57,7 +70,7 @@ function replyToUsedKey(url: string, stored: { payload: string; reply: Reply | n
 
 async function order(payload: string): Promise<Reply> {
   const { item, amount } = JSON.parse(payload);
-  if (amount < 0) return [400, { error: "expected a positive amount" }];
+  if (amount < 0) return INVALID;
   const { rows } = await pool.query("insert into orders (item, amount) values ($1, $2) returning *", [item, amount]);
   return [201, rows[0]];
 }

@@ -42,6 +42,7 @@ export const FORMS = {
   headerTwice: "with its key's header twice",
   redelivery: "as a new delivery",
   firstRedelivery: "whose first delivery never arrived",
+  afterRefusal: "that follows a refused payload",
   // The trial of two similar keys also sends one of the two odd keys, so those come last.
   otherEnd: "with a key that differs only at its end",
   otherMark: "with a key that differs only in punctuation",

@@ -1,6 +1,8 @@
 /** Suggests fixes for a service that takes two operations for one, or one operation for two. */
 import { formIn } from "../../../model/run/route-identity.ts";
-import { type Repair, type Seen, tablesOf } from "./seen.ts";
+import { isLasting } from "../../../report/trace/timeline.ts";
+import { keyStatementsOf } from "./key-layer.ts";
+import { type Repair, type Seen, type Statement, tablesOf } from "./seen.ts";
 
 const WHOLE_KEYS = {
   id: "store-whole-keys",
@@ -46,6 +48,12 @@ const REPAIRS = {
     text: "The first delivery may never have arrived, or may have failed. Process a retry unless its id is stored.",
     fact: "Without the sender's mark of a retry, the event takes effect. With it, it gets a success and has none.",
   },
+  afterRefusal: {
+    id: "end-claim-on-error",
+    title: "let a refused request change only a key that it has claimed",
+    text: "An earlier request has completed this key. A later refusal must neither free it nor replace its response.",
+    fact: "A plain repeat is safe. Here an invalid request with the same key comes between the two.",
+  },
   longKey: { ...WHOLE_KEYS, fact: "A repeat with an ordinary key is safe. The service also accepts a long key." },
   unusualKey: {
     ...WHOLE_KEYS,
@@ -85,10 +93,13 @@ const REPAIRS = {
   },
 };
 
-export function identityRepair({ trial, last }: Seen): Repair | undefined {
+export function identityRepair(seen: Seen): Repair | undefined {
+  const { trial, first, last } = seen;
   const form = formIn(trial);
   if (form === undefined) return undefined;
   const { fact, ...repair } = REPAIRS[form];
   const lookup = last.find(({ step }) => step.hasKey) ?? last.find((one) => tablesOf(one).length > 0);
-  return { ...repair, about: lookup?.step, facts: [fact] };
+  const isOfRefusal = (one: Statement): boolean => isLasting(one) && !first.includes(one) && !last.includes(one);
+  const change = form === "afterRefusal" ? keyStatementsOf(seen).find(isOfRefusal) : undefined;
+  return { ...repair, about: (change ?? lookup)?.step, facts: [fact] };
 }

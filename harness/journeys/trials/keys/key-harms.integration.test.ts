@@ -6,7 +6,7 @@ import { temporaryFiles } from "../../../dev/testing/temporary-files.ts";
 import { reportSchema } from "../../../report/report.ts";
 
 const SERVER = join(import.meta.dirname, "../../../dev/testing/odd-keys-server.js");
-const CORRECT = ["/hashes", "/only-uuids", "/overflows", "/refuses-repeats", "/folds-hex"];
+const CORRECT = ["/hashes", "/only-uuids", "/overflows", "/refuses-repeats", "/folds-hex", "/validates-first"];
 const BROKEN = {
   "/skips-long": "a repeat with a long key",
   "/claims-late": "a repeat with a long key",
@@ -19,6 +19,8 @@ const BROKEN = {
   "/rounds": "a second request with a fraction in a number",
   "/keeps-claim": "a second request with a refused payload",
   "/forgets-refusal": "a second request with a refused payload",
+  "/frees-used-key": "a repeat that follows a refused payload",
+  "/overwrites-reply": "a repeat that follows a refused payload",
 };
 
 test("without a contract, an odd key or a refused request fails a route only if it does harm", async () => {

@@ -1,6 +1,7 @@
 /**
  * Sends a request that the service refuses, its retry, and then the valid request, all with one key. The service may
  * store the refusal, or free the key. It must not report a success without the work, or stay "in progress".
+ * The refused request also comes after a success, whose key it must neither free nor overwrite.
  */
 
 import { FORMS } from "../../../model/run/route-identity.ts";
@@ -18,6 +19,7 @@ import { copyOf } from "../experiments/requests/variants.ts";
 import { join } from "../journey-route.ts";
 import { invalidRequests } from "./key-experiments.ts";
 import { type Done, type KeyedRoute, playWithKey, type Screened } from "./key-play.ts";
+import { isUnprotected } from "./odd-keys.ts";
 
 /** The end of a request may write its record once or twice. */
 const RENEWALS = { least: 3, withinMs: 1_500 };
@@ -46,9 +48,17 @@ export async function screenRefusal(route: KeyedRoute): Promise<readonly Screene
         plan: () => afterRefusal(refused(), route.name),
       },
       { isSuspect: isOpen && !isRenewed, plan: () => lateRetry(refused()) },
+      { isSuspect: await harmsUsedKey(route, request), plan: () => retryAfter(route, refused()) },
     ];
   }
   return [];
+}
+
+function harmsUsedKey(route: KeyedRoute, request: HttpRequest): Promise<boolean> {
+  return playWithKey(route, async (play) => {
+    const [first, refused] = [await play.sendAndLook({}), await play.sendAndLook({ request })];
+    return first.hasRun && refused.reading !== "success" && isUnprotected(route, first, await play.sendAndLook({}));
+  });
 }
 
 /** Whether the service goes on writing the record of the key after its response, as a forgotten heartbeat does. */
@@ -75,6 +85,12 @@ function memberOf(route: KeyedRoute, request: HttpRequest): string {
 
 function afterRefusal(refused: string, next: string): TrialPlan {
   return sequenceTrial("variation", [refused, next], { expects: [[refused], [refused, next]] });
+}
+
+function retryAfter(route: KeyedRoute, refused: string): TrialPlan {
+  const { name, request } = route;
+  const retry = join(route, copyOf(request, FORMS.afterRefusal, request.request));
+  return sequenceTrial("repeat", [name, refused, retry], { expects: [[name], [name, refused]] });
 }
 
 function lateRetry(refused: string): TrialPlan {

@@ -62,7 +62,7 @@ export const GAP_TOPICS: Readonly<Partial<Record<SkipKind, GapTopic>>> = {
           : undefined,
   },
   "not-started": {
-    topic: "crashes and pauses",
+    topic: "faults and pauses",
     fix: 'start: { command: "<start one replica>", … }',
     entry: "start",
     rank: RANKS.blind,

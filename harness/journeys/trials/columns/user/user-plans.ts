@@ -26,7 +26,8 @@ import { type JourneyRoute, join, laterThan } from "../../journey-route.ts";
 import { noteUnplayed } from "../../keys/unplayed.ts";
 import { afterFirst, type SecondUser, secondUser } from "./second-user.ts";
 
-const ONE_USER = "the test has one user. Add a sign-up, or let a second user send the request";
+const ONE_USER =
+  "the test has one user. Let a second user send the request, or add a sign-up that returns a credential";
 const UNCLEAR = "the other credentials of the test may be those of the same user. Add a sign-up";
 const SIGNED_OUT = "the other user gets 401. Sign in both users before the request";
 const REFUSED = "the request is refused for each other user. Let a second user send the request";
