@@ -4,9 +4,13 @@
  * - `/right` is correct. `/hashed` is too, and stores its responses only under a hash.
  * - `/newest` keeps only its newest 20 keys, and `/roomy` its newest 5,000.
  * - `/receipts` also hashes its keys. Each retry writes another receipt, which has the response and a random token.
+ * - `/signups` ignores its key, and has a unique name. `/members` has that too, but replays under a hash of its key and
+ *   that name, so another name runs.
  */
+
 import { createHash, randomBytes, randomUUID } from "node:crypto";
 import { createServer } from "node:http";
+import { text } from "node:stream/consumers";
 import pg from "pg";
 
 const KEPT: Readonly<Record<string, number>> = { newest: 20, roomy: 5_000 };
@@ -16,6 +20,8 @@ const TABLES: Readonly<Record<string, string>> = {
   newest: "gamma",
   roomy: "delta",
   receipts: "omega",
+  signups: "sigma",
+  members: "theta",
 };
 
 const pool = new pg.Pool({ connectionString: process.env["DATABASE_URL"] }).on("error", () => undefined);
@@ -42,18 +48,32 @@ async function pay(db: pg.PoolClient, route: string, key: string): Promise<strin
   return body;
 }
 
+async function register(db: pg.PoolClient, route: string, key: string, payload: string): Promise<string | undefined> {
+  const mark =
+    route === "members"
+      ? createHash("md5")
+          .update(key + payload)
+          .digest("hex")
+      : null;
+  const insert = `insert into ${TABLES[route]} (name, body) values ($1, $2) on conflict do nothing`;
+  const isNew = (await db.query(insert, [payload, mark])).rowCount === 1;
+  const { rows } = await db.query(`select 1 from ${TABLES[route]} where body = $1`, [mark]);
+  return isNew || rows.length > 0 ? payload : undefined;
+}
+
 createServer(async (request, response) => {
-  const [route, key] = [request.resume().url?.slice(1) ?? "", String(request.headers["idempotency-key"] ?? "")];
+  const [route, key] = [request.url?.slice(1) ?? "", String(request.headers["idempotency-key"] ?? "")];
   response.setHeader("content-type", "application/json");
   if (request.method === "GET" || !key || !TABLES[route])
     return response.writeHead(route === "health" ? 200 : 404).end("{}");
   const db = await pool.connect();
   try {
     await db.query("begin");
-    const body = await pay(db, route, key);
+    const hasNames = route === "signups" || route === "members";
+    const body = await (hasNames ? register(db, route, key, await text(request)) : pay(db, route, key));
     await db.query("commit");
     db.release();
-    return response.writeHead(201).end(body);
+    return response.writeHead(body ? 201 : 409).end(body ?? '{"error":"name taken"}');
   } catch {
     db.release(true);
     return response.writeHead(500).end("{}");

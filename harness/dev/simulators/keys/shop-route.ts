@@ -12,6 +12,7 @@ import { RouteRequests } from "../../../journeys/play/route-requests.ts";
 import { type Checkpoint, changedRows } from "../../../journeys/play/state/checkpoint.ts";
 import type { JourneyRequest } from "../../../journeys/record/journey-requests.ts";
 import type { Extent, JourneyRoute, Phase } from "../../../journeys/trials/journey-route.ts";
+import { NO_EVIDENCE } from "../../../model/run/role-evidence.ts";
 import type { CellGap } from "../../../model/run/scorecard.ts";
 import { differencesBetween, type StateChange } from "../../../model/run/state-changes.ts";
 import { membersIn } from "../../../model/run/trial-steps.ts";
@@ -148,6 +149,7 @@ export function shopRoute(setting: Setting) {
       journey: "shop",
       route: request.route,
       repeat: { effect: "changes-nothing", status: 200 },
+      evidence: NO_EVIDENCE,
       ...setting.facts,
     },
     probeCalls: async () => undefined,

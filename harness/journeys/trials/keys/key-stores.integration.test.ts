@@ -17,7 +17,7 @@ async function run(routes: readonly string[], only: string) {
     journeys: { smoke: { file: "smoke.journey.yaml", environments: 1 } },
   };
   const steps = routes.map((route) => ({
-    request: { method: "POST", path: `/${route}`, headers: { "idempotency-key": randomUUID() }, body: {} },
+    request: { method: "POST", path: `/${route}`, headers: { "idempotency-key": randomUUID() }, body: { name: "ann" } },
   }));
   const directory = await temporaryFiles({
     "target.yaml": JSON.stringify(target),
@@ -45,5 +45,15 @@ test("a table of responses under a hash is a record of keys only if a retry need
   expect(history.match(/(?<="keyRecords":)\[.*?\]/g)?.toSorted()).toEqual([
     '["bravo","omega","receipts"]',
     '["bravo","omega"]',
+  ]);
+});
+
+test("another payload may run only on a route that ignores its key, which then gets no tick", SLOW, async () => {
+  const { rows } = await run(["signups", "members"], "each-field-changed");
+  expect(
+    rows.map(({ result, cells }) => [result, cells?.find(({ situation }) => situation === "payload")]),
+  ).toMatchObject([
+    ["pass", { state: "limit", reason: expect.stringContaining("ignores its key") }],
+    ["fail", { state: "fail" }],
   ]);
 });
