@@ -153,7 +153,7 @@ export function shopRoute(setting: Setting) {
       ...setting.facts,
     },
     probeCalls: async () => undefined,
-    record: () => ({ facts: {}, rules: { ignore: [] } }),
+    record: () => ({ facts: { ...setting.facts }, rules: { ignore: [] } }),
     judge: { hasOtherEffect: differs, runsAgain: differs, sideTablesOf: () => [] },
     player: { play, reviewInFull: () => review },
     hasFailed: (family: string) => family === "repeat" && setting.hasFailedRepeat,

@@ -67,7 +67,8 @@ export async function candidatesInStates(phase: Phase, setting: OrderSetting): P
     return { play, review: { level: "failure", ...setting.review } };
   };
   Object.assign(run.judge, {
-    bookingsIn: (_: unknown, changes: readonly StateChange[]) => changes.filter(({ kind }) => kind === "call"),
+    bookingsIn: (_: unknown, changes: readonly StateChange[]) =>
+      changes.filter(({ kind, cells }) => kind === "call" || "booked" in cells),
   });
   Object.assign(
     route.baselines,

@@ -93,6 +93,15 @@ test.for<OrderCase>([
     { ...UNBOOKED, end: { changes: [{ kind: "call", place: "POST /charges at bank", cells: {} }] } },
     [],
   ],
+  [
+    "a booking in a table that the snapshot lists as a log raises no question",
+    {
+      ...UNBOOKED,
+      facts: { snapshot: { logs: ["pay"] } },
+      end: { changes: [{ kind: "insert", place: "pay", cells: { booked: "500" } }] },
+    },
+    [],
+  ],
   ["a second booking raises a question", AGAIN, ["ask secondUse: pay after [pay]", ASKED]],
   [
     "the answer once does not excuse a second booking",

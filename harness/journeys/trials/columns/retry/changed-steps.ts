@@ -8,7 +8,7 @@ import type { Question } from "../../../../model/run/footprint.ts";
 import { stateName } from "../../../../model/run/object-states.ts";
 import { isListed, lineFor } from "../../../../model/run/writes.ts";
 import type { BoundPlan } from "../../experiments/bounds/bound-plan.ts";
-import { effectsOf } from "../../experiments/bounds/step-effects.ts";
+import { hasAnyMove } from "../../experiments/bounds/step-effects.ts";
 import type { Explored } from "../../experiments/states/explore.ts";
 import type { Explorer, Transition } from "../../experiments/states/explorer.ts";
 import { joinWalk } from "../../experiments/states/join-walk.ts";
@@ -79,8 +79,8 @@ export async function askAboutLostBooking(
       const { members, start } = joinWalk(route, explorer, transition.from, [transition]);
       // A slow job may make the booking after the search has moved on.
       const { changes, responses } = (await route.baselines.of(members, start, { isPatient: true })).trial.end;
-      const { moves } = effectsOf(route, transition.step.action.request, { ...transition.sent, changes });
-      if (responses[0]?.reading !== "success" || moves.length > 0) continue;
+      const hasBooked = hasAnyMove(route, transition.step.action.request, { ...transition.sent, changes });
+      if (responses[0]?.reading !== "success" || hasBooked) continue;
       ask(route, "retry", {
         name: `${facts.route} with a lost booking`,
         changedRoute: facts.route,

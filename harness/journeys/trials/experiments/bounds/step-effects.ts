@@ -42,7 +42,12 @@ const known = new WeakMap<JourneyRequest, StepEffects>();
 
 /** `sent` is a copy of `recorded`. The result is the same for each `route` of the recording. */
 export function effectsOf(route: JourneyRoute, recorded: JourneyRequest, sent = recorded): StepEffects {
-  return remembered(known, sent, () => read(route, recorded, sent));
+  return remembered(known, sent, () => read(route, recorded, sent, true));
+}
+
+/** Also counts the tables that the snapshot lists as logs. `init` has saved the states before it made that list. */
+export function hasAnyMove(route: JourneyRoute, recorded: JourneyRequest, sent: JourneyRequest): boolean {
+  return read(route, recorded, sent, false).moves.length > 0;
 }
 
 export function isSameCell(one: CellChange, other: CellChange): boolean {
@@ -53,11 +58,17 @@ export function stateInWords({ place, column }: CellChange, value: string | null
   return `${place}.${column} is ${value === null ? "empty" : value === "<today>" ? "set" : `\`${value}\``}`;
 }
 
-function read(route: JourneyRoute, recorded: JourneyRequest, sent: JourneyRequest): StepEffects {
+function read(route: JourneyRoute, recorded: JourneyRequest, sent: JourneyRequest, skipsLogs: boolean): StepEffects {
   const group = groupOf(route, recorded);
   const { keyRecords = [], caches = [], rateLimiters = [], holdsKey = [] } = group.facts.evidence ?? {};
   const { ofEachRequest = [], snapshot, varying } = group.facts;
-  const records = [...keyRecords, ...caches, ...rateLimiters, ...ofEachRequest, ...(snapshot?.logs ?? [])];
+  const records = [
+    ...keyRecords,
+    ...caches,
+    ...rateLimiters,
+    ...ofEachRequest,
+    ...((skipsLogs && snapshot?.logs) || []),
+  ];
   // A name counts only for new and deleted rows without a booking. An object may live in a table such as `limits`.
   const isNamedRecord = (one: StateChange): boolean =>
     one.kind !== "update" && isRecordTable(one.place) && route.run.judge.bookingsIn(group, [one]).length === 0;
