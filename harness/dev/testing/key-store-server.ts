@@ -1,7 +1,7 @@
 /**
  * A payment service with one transaction for each request, and a table of keys for each route.
  *
- * - `/right` is correct. `/hashed` is too, and stores its responses only under a hash.
+ * - `/right` is correct, and logs its latest five payments. `/hashed` is too, and stores its responses only under a hash.
  * - `/newest` keeps only its newest 20 keys, and `/roomy` its newest 5,000.
  * - `/receipts` also hashes its keys. Each retry writes another receipt, which has the response and a random token.
  * - `/signups` ignores its key, and has a unique name. `/members` has that too, but replays under a hash of its key and
@@ -28,6 +28,7 @@ const pool = new pg.Pool({ connectionString: process.env["DATABASE_URL"] }).on("
 pool.on("connect", (db) => db.on("error", () => undefined));
 await pool.query(`select pg_advisory_xact_lock(1);
   create table if not exists payments (id uuid primary key, amount int);
+  create table if not exists latest (at bigserial primary key, payment uuid unique);
   create table if not exists receipts (token text primary key, body text);
   ${Object.values(TABLES)
     .map((table) => `create table if not exists ${table} (name text primary key, at bigserial, body text);`)
@@ -42,6 +43,11 @@ async function pay(db: pg.PoolClient, route: string, key: string): Promise<strin
   if ((await db.query(claim, [name, JSON.stringify({ id, state: "paid" })])).rowCount === 1)
     await db.query("insert into payments values ($1, 4999)", [id]);
   const [{ body }] = (await db.query(`select body from ${table} where name = $1`, [name])).rows;
+  if (route === "right" && body.includes(id))
+    await db.query(
+      "with added as (insert into latest (payment) values ($1) returning at) delete from latest where at <= (select at from added) - 5",
+      [id],
+    );
   if (kept) await db.query(`delete from ${table} where at <= (select max(at) from ${table}) - ${kept}`);
   if (route === "receipts")
     await db.query("insert into receipts values ($1, $2)", [randomBytes(32).toString("hex"), body]);

@@ -24,7 +24,9 @@ export async function prepareRepeats(plan: TrialPlan, setting: RouteSetting): Pr
 export function earlierResponsesOf(play: Play, setting: RouteSetting): readonly ReadResponse[] {
   const { start, steps, kind } = play.trial.plan;
   const members = steps.flatMap(membersIn);
-  const isLate = kind === "repeat" && start && "after" in start && start.agedMs === undefined && !start.hasCrashed;
+  const late = kind === "repeat" && start && "after" in start ? start : undefined;
+  // These states may come from a new execution of the request, which has another response.
+  const isLate = late && late.agedMs === undefined && !late.hasCrashed && late.otherKeys === undefined;
   const owners = members.flatMap((name) => setting.requests.named(name).keyOwner ?? []);
   return [...members.filter((name) => isLate && name === setting.name), ...owners].map((name) =>
     play.recordedResponseOf(name),

@@ -60,26 +60,6 @@ export async function justCompleted({ name, baselines, plays, target, learnt }: 
   return target.state.checkpoint();
 }
 
-/** Whether a retry duplicates an effect of the first request. The stores must be in the state `base`. */
-export async function runsAgainIn(route: JourneyRoute, base: Checkpoint): Promise<boolean> {
-  const { run, name, target, plays, baselines, learnt } = route;
-  const play = new Play(route, sequenceTrial("repeat", [name], { expects: [[]] }), base);
-  target.gate.reset();
-  await play.send([name], 0);
-  // Detect a replay by the request's own statements, because skipping time may also trigger background jobs that write.
-  const { observed } = target.gate;
-  const isReplay = observed.length > 0 && observed.every(({ at, isDurable }) => !isDurable && at.kind !== "write");
-  if (isReplay || play.open.length > 0) return false;
-  await plays.lookBeforeJobs(play);
-  if ((await baselines.of([name])).points.some(({ at }) => at.isLate))
-    await target.waits.settle(learnt.quietMs, POLL_MS_MAX);
-  const changes = await play.look();
-  const { level, places } = run.judge.review(run.record(), play.record());
-  const usual = baselines.trials[0]?.end.changes ?? [];
-  const again = changes.filter(({ place, kind }) => usual.some((one) => one.place === place && one.kind === kind));
-  return level === "failure" && again.some(({ place }) => places.includes(place));
-}
-
 /**
  * Makes the key `ms` older for `idemproof again`.
  * The service has only started, so this first waits to observe its cleanup job.

@@ -4,12 +4,16 @@
  */
 
 import { onceFor } from "../../../../core/once-for.ts";
+import type { Row } from "../../../../model/run/store-state.ts";
 import { sequenceTrial } from "../../../plans/route-plans.ts";
+import { POLL_MS_MAX } from "../../../play/background/polls.ts";
+import { Play } from "../../../play/play.ts";
 import type { RestorableTarget } from "../../../play/service/restorable-target.ts";
-import type { Checkpoint } from "../../../play/state/checkpoint.ts";
+import { type Checkpoint, changedRows, tablesIn } from "../../../play/state/checkpoint.ts";
+import { storedFormsOf } from "../../../record/stored-evidence.ts";
 import { CLIENTS, sendOtherKeys } from "../../experiments/requests/other-keys.ts";
 import { hasOwnKey, type JourneyRoute, type Phase } from "../../journey-route.ts";
-import { aged, CLEANUP_MS_MAX, runsAgainIn, tablesOfKey } from "./aged-key.ts";
+import { aged, CLEANUP_MS_MAX, justCompleted, tablesOfKey } from "./aged-key.ts";
 import { whyNoOldKey } from "./retention-trials.ts";
 
 /** Each store of keys is filled only once, because the requests cost time. */
@@ -23,9 +27,9 @@ export const tryFullStore: Phase = async (route, { isQuick }) => {
   const store = tablesOfKey(route).join();
   if (filledIn(target).has(store)) return;
   const extent = isQuick ? "quick" : "whole";
-  const { checkpoint, otherKeys } = await afterOtherKeys(route, CLIENTS[extent], CLEANUP_MS_MAX[extent]);
+  const { first, checkpoint, otherKeys } = await afterOtherKeys(route, CLIENTS[extent], CLEANUP_MS_MAX[extent]);
   if (otherKeys === CLIENTS[extent]) filledIn(target).add(store);
-  if (!(await runsAgainIn(route, checkpoint))) return;
+  if (!hasLostRow(route, first, checkpoint)) return;
   const story = `after ${name} and other keys`;
   checkpoints.set(story, checkpoint);
   const words = `${name} again, after ${otherKeys} requests with other keys`;
@@ -33,18 +37,25 @@ export const tryFullStore: Phase = async (route, { isQuick }) => {
 };
 
 /** Runs the request, then up to `count` others, and then the service's cleanup. It stops early if none succeeds. */
-export async function afterOtherKeys(
-  route: JourneyRoute,
-  count: number,
-  waitMs: number,
-): Promise<{ readonly checkpoint: Checkpoint; readonly otherKeys: number }> {
-  const { name, plays, target, learnt } = route;
-  const play = await plays.send(sequenceTrial("clean", [name]), (one) => one.send([name], 0));
-  const sent = await sendOtherKeys(route, play, {
+export async function afterOtherKeys(route: JourneyRoute, count: number, waitMs: number) {
+  const { name, target, learnt } = route;
+  const first = await justCompleted(route);
+  const sent = await sendOtherKeys(route, new Play(route, sequenceTrial("clean", [name]), first), {
     count,
     isEnough: (responses) => responses.every(({ reading }) => reading !== "success"),
   });
   await target.waits.drain(learnt.quietMs);
-  await target.waits.settle(learnt.quietMs, target.polls.jobPeriodMs);
-  return { checkpoint: await aged(route, await target.state.checkpoint(), 0, waitMs), otherKeys: sent.length };
+  await target.waits.settle(learnt.quietMs, POLL_MS_MAX);
+  return { first, checkpoint: await aged(route, await target.state.checkpoint(), 0, waitMs), otherKeys: sent.length };
+}
+
+/** Whether a new row of the first request is gone at the end, or a row that it wrote no longer has its key. */
+function hasLostRow({ request }: JourneyRoute, first: Checkpoint, end: Checkpoint): boolean {
+  const [forms, tables] = [storedFormsOf(request.key ?? ""), tablesIn(end)];
+  const hasKey = (row: Row = {}): boolean =>
+    forms.some((form) => Object.values(row).some((one) => one?.includes(form)));
+  return changedRows(request.before, first).some(({ place, id, before, after }) => {
+    const now = tables.get(place)?.rows.get(id);
+    return (!before && !now) || (hasKey(after) && !hasKey(now));
+  });
 }

@@ -6,7 +6,9 @@
 import { spanText } from "../../../../core/span-text.ts";
 import { impossible } from "../../../../model/run/candidates.ts";
 import { sequenceTrial } from "../../../plans/route-plans.ts";
+import { POLL_MS_MAX } from "../../../play/background/polls.ts";
 import { AGES_MS } from "../../../play/ending/ending.ts";
+import { Play } from "../../../play/play.ts";
 import { noteCheck, noteLife, noteQuestion, promisesOf, settingsOf } from "../../experiments/life/key-life.ts";
 import { type Bounds, LONGEST_MS, narrowed } from "../../experiments/life/usual-times.ts";
 import type { JourneyRoute, Phase } from "../../journey-route.ts";
@@ -19,7 +21,6 @@ import {
   hasCleanupInSource,
   hasCountedCleanup,
   justCompleted,
-  runsAgainIn,
   sweepsOf,
 } from "./aged-key.ts";
 import { SLOW_CLEANUP, unplayedCleanup } from "./cleanup.ts";
@@ -110,8 +111,23 @@ async function measured(route: JourneyRoute, waitMs: number, likely: Bounds | un
 
 /** Whether a retry duplicates an effect of the first request when the idempotency key is `ms` old. */
 async function runsAgainAfter(route: JourneyRoute, ms: number, waitMs: number): Promise<boolean> {
-  const from = ms < LONGEST_MS ? await justCompleted(route) : route.request.after;
-  return runsAgainIn(route, await aged(route, from, ms, waitMs));
+  const { run, request, name, target, plays, baselines, learnt } = route;
+  const base = await aged(route, ms < LONGEST_MS ? await justCompleted(route) : request.after, ms, waitMs);
+  const play = new Play(route, sequenceTrial("repeat", [name], { expects: [[]] }), base);
+  target.gate.reset();
+  await play.send([name], 0);
+  // Detect a replay by the request's own statements, because skipping time may also trigger background jobs that write.
+  const { observed } = target.gate;
+  const isReplay = observed.length > 0 && observed.every(({ at, isDurable }) => !isDurable && at.kind !== "write");
+  if (isReplay || play.open.length > 0) return false;
+  await plays.lookBeforeJobs(play);
+  if ((await baselines.of([name])).points.some(({ at }) => at.isLate))
+    await target.waits.settle(learnt.quietMs, POLL_MS_MAX);
+  const changes = await play.look();
+  const { level, places } = run.judge.review(run.record(), play.record());
+  const usual = baselines.trials[0]?.end.changes ?? [];
+  const again = changes.filter(({ place, kind }) => usual.some((one) => one.place === place && one.kind === kind));
+  return level === "failure" && again.some(({ place }) => places.includes(place));
 }
 
 /**
