@@ -21,7 +21,7 @@ const NAMES: Readonly<Record<string, (key: string) => string | undefined>> = {
 
 const INVALID: Reply = [400, { error: "expected a positive amount" }];
 
-/** What a route that validates first does to the record of the key, whoever has claimed it. */
+/** These routes validate the payload before they look up the key. Each runs its statement for an invalid payload. */
 const ON_INVALID: Readonly<Record<string, string>> = {
   "/validates-first": "delete from idempotency_keys where name = $1 and reply is null",
   "/frees-used-key": "delete from idempotency_keys where name = $1",

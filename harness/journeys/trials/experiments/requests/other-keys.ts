@@ -20,7 +20,7 @@ interface Crowd {
 /** Returns each request that was sent, with its response. */
 export async function sendOtherKeys(route: JourneyRoute, play: Play, { count, isEnough }: Crowd) {
   const sent: { readonly request: FixedRequest; readonly response: ReadResponse | undefined }[] = [];
-  const clients = Array.from({ length: count }, (_, at) => withNewKey(route, `(client ${at + 1})`));
+  const clients = Array.from({ length: count }, (_, at) => asClient(route, `(client ${at + 1})`));
   for (const client of clients) route.requests.set(client.name, client);
   try {
     while (sent.length < count && !play.isHanging) {
@@ -37,7 +37,7 @@ export async function sendOtherKeys(route: JourneyRoute, play: Play, { count, is
   }
 }
 
-function withNewKey({ request }: JourneyRoute, words: string): FixedRequest {
+function asClient({ request }: JourneyRoute, words: string): FixedRequest {
   const { key: old = "" } = request;
   const key = freshKey(old, randomBytes(4).toString("hex"));
   return { ...copyOf(request, words, withFreshKey(request.request, old, key)), key };
