@@ -62,6 +62,13 @@ export class CandidateLog {
     this.#add(name, blocksPass ? "undecided" : "limit", reason);
   }
 
+  /** Removes the entry with which `leaveOpen` has blocked the pass. */
+  withdrawDoubt({ situation, id }: CandidateName): void {
+    const key = keyOf({ situation, kind: "undecided", candidate: this.#redacted(id) });
+    const at = this.#gaps.findIndex((gap) => keyOf(gap) === key);
+    if (at >= 0) this.#gaps.splice(at, 1);
+  }
+
   settle(name: CandidateName, { id, state, because }: CandidateRule): void {
     this.#add(name, state, because, id);
   }

@@ -31,11 +31,12 @@ export interface Observation {
 
 export class StrayWrites {
   readonly observations: Observation[] = [];
-  /** For each unexplained write that was investigated: whether its cause was found. Each is investigated only once. */
-  readonly traced = new Map<string, boolean>();
   /** Checks for writes since the previous trial ended, before the next restore erases them. */
   lastLook: (() => Promise<void>) | undefined;
   readonly #ended: (EndedTrial & { endedAtMs: number })[] = [];
+  /** For each unexplained write: whether each search has found its cause. */
+  readonly #searches = new Map<string, readonly boolean[]>();
+  readonly #waiting = new Map<() => void, readonly string[]>();
 
   noteTrial(trial: EndedTrial): void {
     this.#ended.push({ ...trial, endedAtMs: Date.now() });
@@ -45,6 +46,26 @@ export class StrayWrites {
   noteObservation(seen: Omit<Observation, "suspects">, fromMs: number): void {
     const suspects = this.#ended.filter(({ endedAtMs }) => endedAtMs > fromMs - SUSPECT_MS);
     if (seen.wrong.length > 0 && suspects.length > 0) this.observations.push({ ...seen, suspects });
+  }
+
+  noteSearch(wrong: string, isTraced: boolean): void {
+    this.#searches.set(wrong, [...(this.#searches.get(wrong) ?? []), isTraced]);
+    for (const [then, writes] of [...this.#waiting]) this.onceTraced(writes, then);
+  }
+
+  searchesFor(wrong: string): number {
+    return this.#searches.get(wrong)?.length ?? 0;
+  }
+
+  isTraced(wrong: string): boolean {
+    return this.#searches.get(wrong)?.includes(true) ?? false;
+  }
+
+  /** Calls `then` as soon as the cause of all these writes is known. */
+  onceTraced(writes: readonly string[], then: () => void): void {
+    this.#waiting.delete(then);
+    if (writes.every((one) => this.isTraced(one))) then();
+    else this.#waiting.set(then, writes);
   }
 
   /**

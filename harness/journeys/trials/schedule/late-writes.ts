@@ -15,6 +15,7 @@ import type { RouteRun } from "../../play/route-run.ts";
 /** Extra waiting time, because a timer in the service may fire later than it did the first time. */
 const MARGIN_MS = 500;
 const WAIT_MS_MAX = 10_000;
+const SEARCHES_MAX = 3;
 
 interface Suspect extends EndedTrial {
   readonly run: RouteRun;
@@ -30,14 +31,31 @@ export async function awaitLateWrites(run: RouteRun): Promise<void> {
 /** Finds the cause of each delayed write seen so far. `runs` lists the routes whose recorded requests still work. */
 export async function traceLateWrites(run: RouteRun, runs: readonly RouteRun[]): Promise<void> {
   const { strays } = run.setting.target;
-  for (const observation of strays.observations.splice(0)) {
-    const observer = runs.find(({ name }) => name === observation.route) ?? run;
-    const fresh = observation.wrong.filter((one) => !strays.traced.has(one) && !observer.findings.hasFailedAt(one));
-    const isTraced = fresh.length > 0 && (await trace({ ...observation, wrong: fresh }, observer, runs));
-    for (const one of fresh) strays.traced.set(one, isTraced);
-    if (observation.victim && observation.wrong.every((one) => strays.traced.get(one)))
-      observer.explain(observation.victim);
+  const observerOf = ({ route }: Observation): RouteRun => runs.find(({ name }) => name === route) ?? run;
+  const freshIn = (seen: Observation): readonly string[] =>
+    seen.wrong.filter((one) => needsSearch(observerOf(seen), one));
+  const first = strays.observations.find((seen) => freshIn(seen).length > 0);
+  // The latest trials may have started timers too, whose writes the search would hide or blame on another trial.
+  if (first) await awaitLateWrites(observerOf(first));
+  for (const seen of strays.observations.splice(0)) {
+    const fresh = freshIn(seen);
+    const isTraced = fresh.length > 0 && (await trace({ ...seen, wrong: fresh }, observerOf(seen), runs));
+    for (const one of fresh) strays.noteSearch(one, isTraced);
+    const { wrong, victim } = seen;
+    if (victim) strays.onceTraced(wrong, () => observerOf(seen).explain(victim));
   }
+}
+
+/** A search finds nothing if an experiment has caused the write. A later trial may cause the same, so it gets a search. */
+function needsSearch(observer: RouteRun, wrong: string): boolean {
+  const { strays } = observer.setting.target;
+  const most = isEffect(observer, wrong) ? SEARCHES_MAX : 1;
+  return !strays.isTraced(wrong) && strays.searchesFor(wrong) < most && !observer.findings.hasFailedAt(wrong);
+}
+
+function isEffect({ setting }: RouteRun, wrong: string): boolean {
+  const change = { kind: "insert", place: placeOfWrong(wrong), cells: {} } as const;
+  return isExtra(wrong) && !setting.target.noise.mayBeOfTimer(change);
 }
 
 /** Bisects the suspected trials to find the cause of one delayed write. Returns false if no cause was found. */
@@ -46,8 +64,9 @@ async function trace(observation: Observation, observer: RouteRun, runs: readonl
   const { service, target } = observer.setting;
   const places = wrong.map(placeOfWrong).join(", ");
   service.trialWatch?.tell(`tracing a late write to ${places}`);
+  // The write may be older than all suspects, so its time gives only a lower bound for the delay.
   const waitMsOf = ([oldest]: readonly EndedTrial[]) =>
-    Math.min(atMs - (oldest?.beganAtMs ?? atMs) + MARGIN_MS, WAIT_MS_MAX);
+    Math.min(Math.max(atMs - (oldest?.beganAtMs ?? atMs) + MARGIN_MS, LATE_WRITE_MS), WAIT_MS_MAX);
   const reproduces = async (some: readonly Suspect[], waitMs = waitMsOf(some)): Promise<boolean> =>
     (await wrongAfter(some, observer, waitMs)).some((one) => wrong.includes(one));
   let suspects = observation.suspects.flatMap((one) =>
@@ -55,7 +74,6 @@ async function trace(observation: Observation, observer: RouteRun, runs: readonl
   );
   const situation = suspects.map(({ run, plan }) => run.player.situationOf(plan)).at(-1) ?? "retry";
   const candidate = { situation, id: `a late write to ${places}` };
-  await observer.player.awaitTimers();
   if (await reproduces([], waitMsOf(suspects))) {
     observer.candidates.leaveOpen(
       candidate,
@@ -80,15 +98,14 @@ async function trace(observation: Observation, observer: RouteRun, runs: readonl
     // and so write into the next trial's state.
     if ((played && isWrong(played.review)) || (await reproduces(suspects))) return true;
   }
-  const isEffect = (one: string) =>
-    isExtra(one) && !target.noise.mayBeOfTimer({ kind: "insert", place: placeOfWrong(one), cells: {} });
   // If the delayed write spoiled a trial (`victim`), the scorecard already shows that trial and needs no further entry.
-  if (victim === undefined && wrong.some(isEffect))
-    observer.candidates.leaveOpen(
-      candidate,
-      `a write to ${places} came after its trial had ended, and no trial caused it again. Look for a timer that writes there`,
-      { blocksPass: true },
-    );
+  if (victim !== undefined || !wrong.some((one) => isEffect(observer, one))) return false;
+  observer.candidates.leaveOpen(
+    candidate,
+    `a write to ${places} came after its trial had ended, and no trial caused it again. Look for a timer that writes there`,
+    { blocksPass: true },
+  );
+  target.strays.onceTraced(wrong, () => observer.candidates.withdrawDoubt(candidate));
   return false;
 }
 
