@@ -3,6 +3,8 @@
  *
  * - `/right` is correct, and logs its latest five payments. `/hashed` is too, and stores its responses only under a hash.
  * - `/newest` keeps only its newest 20 keys, and `/roomy` its newest 5,000.
+ * - `/counted` has that cap too, but counts its keys first.
+ * - `/once` refuses a second payment, and so does `/shared`, which uses the table of `/right`.
  * - `/receipts` also hashes its keys. Each retry writes another receipt, which has the response and a random token.
  * - `/signups` ignores its key, and has a unique name. `/members` has that too, but replays under a hash of its key and
  *   that name, so another name runs.
@@ -19,6 +21,9 @@ const TABLES: Readonly<Record<string, string>> = {
   hashed: "bravo",
   newest: "gamma",
   roomy: "delta",
+  counted: "kappa",
+  once: "lambda",
+  shared: "alpha",
   receipts: "omega",
   signups: "sigma",
   members: "theta",
@@ -29,19 +34,24 @@ pool.on("connect", (db) => db.on("error", () => undefined));
 await pool.query(`select pg_advisory_xact_lock(1);
   create table if not exists payments (id uuid primary key, amount int);
   create table if not exists latest (at bigserial primary key, payment uuid unique);
+  create table if not exists invoices (route text primary key);
   create table if not exists receipts (token text primary key, body text);
   ${Object.values(TABLES)
     .map((table) => `create table if not exists ${table} (name text primary key, at bigserial, body text);`)
     .join("")}`);
 
-async function pay(db: pg.PoolClient, route: string, key: string): Promise<string> {
+async function pay(db: pg.PoolClient, route: string, key: string): Promise<string | undefined> {
   const [table, kept] = [TABLES[route], KEPT[route]];
   const isHashed = route === "hashed" || route === "receipts";
   const name = isHashed ? createHash("sha256").update(`${route} ${key}`).digest("hex") : key;
   const id = randomUUID();
   const claim = `insert into ${table} (name, body) values ($1, $2) on conflict do nothing`;
-  if ((await db.query(claim, [name, JSON.stringify({ id, state: "paid" })])).rowCount === 1)
+  if ((await db.query(claim, [name, JSON.stringify({ id, state: "paid" })])).rowCount === 1) {
+    const isSingle = route === "once" || route === "shared";
+    if (isSingle && !(await db.query("insert into invoices values ($1) on conflict do nothing", [route])).rowCount)
+      return undefined;
     await db.query("insert into payments values ($1, 4999)", [id]);
+  }
   const [{ body }] = (await db.query(`select body from ${table} where name = $1`, [name])).rows;
   if (route === "right" && body.includes(id))
     await db.query(
@@ -49,6 +59,8 @@ async function pay(db: pg.PoolClient, route: string, key: string): Promise<strin
       [id],
     );
   if (kept) await db.query(`delete from ${table} where at <= (select max(at) from ${table}) - ${kept}`);
+  if (route === "counted" && (await db.query(`select count(*) from ${table}`)).rows[0].count > 5_000)
+    await db.query(`delete from ${table} where at = (select min(at) from ${table})`);
   if (route === "receipts")
     await db.query("insert into receipts values ($1, $2)", [randomBytes(32).toString("hex"), body]);
   return body;
@@ -77,7 +89,7 @@ createServer(async (request, response) => {
     await db.query("begin");
     const hasNames = route === "signups" || route === "members";
     const body = await (hasNames ? register(db, route, key, await text(request)) : pay(db, route, key));
-    await db.query("commit");
+    await db.query(body ? "commit" : "rollback");
     db.release();
     return response.writeHead(body ? 201 : 409).end(body ?? '{"error":"name taken"}');
   } catch {

@@ -62,10 +62,9 @@ export class CandidateLog {
     this.#add(name, blocksPass ? "undecided" : "limit", reason);
   }
 
-  /** Removes the entry with which `leaveOpen` has blocked the pass. */
-  withdrawDoubt({ situation, id }: CandidateName): void {
-    const key = keyOf({ situation, kind: "undecided", candidate: this.#redacted(id) });
-    const at = this.#gaps.findIndex((gap) => keyOf(gap) === key);
+  /** Removes a candidate that was left open, because a later trial has covered it. */
+  withdraw({ situation, id }: CandidateName): void {
+    const at = this.#gaps.findIndex((gap) => gap.situation === situation && gap.candidate === this.#redacted(id));
     if (at >= 0) this.#gaps.splice(at, 1);
   }
 

@@ -28,11 +28,15 @@ async function run(routes: readonly string[], only: string) {
 }
 
 test("a store of only the newest keys fails, or gets no tick if no trial fills it", SLOW, async () => {
-  const { stdout, directory, rows } = await run(["right", "newest", "roomy"], "expired-retention");
+  const routes = ["shared", "right", "newest", "roomy", "counted", "once"];
+  const { stdout, directory, rows } = await run(routes, "expired-retention");
   expect(rows.map(({ cells }) => cells?.find(({ situation }) => situation === "expiry"))).toMatchObject([
     { state: "pass" },
+    { state: "pass" },
     { state: "fail" },
-    { state: "limit", reason: expect.stringContaining("keeps only the newest keys") },
+    { state: "limit", reason: expect.stringContaining("only the newest keys") },
+    { state: "limit", reason: expect.stringContaining("only the newest keys") },
+    { state: "limit", reason: expect.stringContaining("no trial filled its store") },
   ]);
   expect(stdout).toContain("delete keys by their age");
   expect((await idemproof(["again"], { directory })).stdout).toContain("0 fixed, 1 failed again");

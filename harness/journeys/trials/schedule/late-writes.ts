@@ -105,7 +105,7 @@ async function trace(observation: Observation, observer: RouteRun, runs: readonl
     `a write to ${places} came after its trial had ended, and no trial caused it again. Look for a timer that writes there`,
     { blocksPass: true },
   );
-  target.strays.onceTraced(wrong, () => observer.candidates.withdrawDoubt(candidate));
+  target.strays.onceTraced(wrong, () => observer.candidates.withdraw(candidate));
   return false;
 }
 

@@ -11,7 +11,7 @@ import { Play } from "../../../play/play.ts";
 import type { Checkpoint } from "../../../play/state/checkpoint.ts";
 import { requestOfJob } from "../../../record/jobs/job-run.ts";
 import { type JourneyRoute, join } from "../../journey-route.ts";
-import { deletesByCount, deletesOldRows } from "./cleanup-in-code.ts";
+import { deletesOldRows } from "./cleanup-in-code.ts";
 
 /** How long to wait for the next run of the service's cleanup job, with and without `--quick`. */
 export const CLEANUP_MS_MAX = { quick: 16_000, whole: 65_000 };
@@ -96,18 +96,6 @@ export function cleanupsOf(route: JourneyRoute): NonNullable<JourneyRoute["jobs"
 export function hasCleanupInSource(route: JourneyRoute): boolean {
   const texts = route.service.target.texts?.() ?? [];
   return tablesOfKey(route).some((table) => texts.some(({ text }) => deletesOldRows(text, table)));
-}
-
-/** Whether a statement, or the source code, deletes all but the newest idempotency keys. */
-export async function hasCountedCleanup(route: JourneyRoute): Promise<boolean> {
-  const { points } = await route.baselines.of([route.name]);
-  const texts = [
-    ...points.flatMap(({ at }) => at.statement?.name ?? []),
-    ...(await sweepsOf(route)).map(({ name }) => name),
-    ...cleanupsOf(route).flatMap(({ statements }) => statements),
-    ...(route.service.target.texts?.() ?? []).map(({ text }) => text),
-  ];
-  return tablesOfKey(route).some((table) => texts.some((text) => deletesByCount(text, table)));
 }
 
 /**

@@ -6,7 +6,7 @@ export const SLOW_CLEANUP =
   "the cleanup of keys runs too seldom. Name its command in the `jobs` of the journey, or let it run every few seconds in tests";
 
 export const COUNTED_CLEANUP =
-  "the cleanup keeps only the newest keys, so much traffic may remove a key before its retry. Delete keys by their age";
+  "the service seems to keep only the newest keys, so heavy traffic may remove a key before its retry. Delete keys by their age";
 
 const NO_CLEANUP = impossible(
   "no-cleanup",

@@ -9,44 +9,70 @@ import { sequenceTrial } from "../../../plans/route-plans.ts";
 import { POLL_MS_MAX } from "../../../play/background/polls.ts";
 import { Play } from "../../../play/play.ts";
 import type { RestorableTarget } from "../../../play/service/restorable-target.ts";
-import { type Checkpoint, changedRows, tablesIn } from "../../../play/state/checkpoint.ts";
+import { type Checkpoint, changedRows, holds, tablesIn } from "../../../play/state/checkpoint.ts";
 import { storedFormsOf } from "../../../record/stored-evidence.ts";
 import { CLIENTS, sendOtherKeys } from "../../experiments/requests/other-keys.ts";
 import { hasOwnKey, type JourneyRoute, type Phase } from "../../journey-route.ts";
 import { aged, CLEANUP_MS_MAX, justCompleted, tablesOfKey } from "./aged-key.ts";
 import { whyNoOldKey } from "./retention-trials.ts";
 
-/** Each store of keys is filled only once, because the requests cost time. */
-const filledIn = onceFor((_: RestorableTarget) => new Set<string>());
+const FULL_STORE = { situation: "expiry", id: "a repeat after many other keys" } as const;
+const NOT_FILLED = "the service refused requests with other keys, so no trial filled its store of keys";
+const SHORT_LIFE = "a key expires by its age before a trial can fill the store of keys";
+
+/** For each store of keys: the routes that could not fill it, or `kept` once a key has survived there. */
+const storesOf = onceFor((_: RestorableTarget) => new Map<string, readonly JourneyRoute[] | "kept">());
 
 export const tryFullStore: Phase = async (route, { isQuick }) => {
   const { run, name, target, checkpoints } = route;
   if (!hasOwnKey(route) || whyNoOldKey(route) !== undefined || run.hasFailed("retention")) return;
-  // Such a key could expire by its age while the other requests run.
-  if ((run.facts.keyLife?.forgotten?.keptMs ?? Infinity) < CLEANUP_MS_MAX.whole) return;
-  const store = tablesOfKey(route).join();
-  if (filledIn(target).has(store)) return;
+  const [stores, store] = [storesOf(target), tablesOfKey(route).join()];
+  const waiting = stores.get(store) ?? [];
+  // The requests cost time, so one route stands for all that share its store.
+  if (waiting === "kept") return;
   const extent = isQuick ? "quick" : "whole";
-  const { first, checkpoint, otherKeys } = await afterOtherKeys(route, CLIENTS[extent], CLEANUP_MS_MAX[extent]);
-  if (otherKeys === CLIENTS[extent]) filledIn(target).add(store);
-  if (!hasLostRow(route, first, checkpoint)) return;
-  const story = `after ${name} and other keys`;
-  checkpoints.set(story, checkpoint);
-  const words = `${name} again, after ${otherKeys} requests with other keys`;
-  await run.try(sequenceTrial("repeat", [name], { story, start: { after: name, otherKeys }, expects: [[]], words }));
+  const after = await afterOtherKeys(route, CLIENTS[extent], CLEANUP_MS_MAX[extent]);
+  const { first, checkpoint, otherKeys, isFilled } = after;
+  if (hasLostRow(route, first, checkpoint)) {
+    const mayExpire = (run.facts.keyLife?.forgotten?.keptMs ?? Infinity) < CLEANUP_MS_MAX.whole;
+    if (mayExpire) return run.candidates.leaveOpen(FULL_STORE, SHORT_LIFE);
+    const story = `after ${name} and other keys`;
+    checkpoints.set(story, checkpoint);
+    const words = `${name} again, after ${otherKeys} requests with other keys`;
+    await run.try(sequenceTrial("repeat", [name], { story, start: { after: name, otherKeys }, expects: [[]], words }));
+    if (run.hasFailed("retention")) return;
+  }
+  stores.set(store, isFilled ? "kept" : [...waiting, route]);
+  if (isFilled) for (const one of waiting) one.run.candidates.withdraw(FULL_STORE);
+  else run.candidates.leaveOpen(FULL_STORE, NOT_FILLED);
 };
 
-/** Runs the request, then up to `count` others, and then the service's cleanup. It stops early if none succeeds. */
+/**
+ * Runs the request, then `count` others, and then the service's cleanup. Another request fills the store only if it
+ * succeeds, or if its key is stored with its refusal.
+ */
 export async function afterOtherKeys(route: JourneyRoute, count: number, waitMs: number) {
   const { name, target, learnt } = route;
   const first = await justCompleted(route);
+  let [asked, served] = [0, 0];
+  // Requests that go together may conflict, so more follow while any succeeds.
   const sent = await sendOtherKeys(route, new Play(route, sequenceTrial("clean", [name]), first), {
-    count,
-    isEnough: (responses) => responses.every(({ reading }) => reading !== "success"),
+    count: CLIENTS.atOnce * count,
+    isEnough(responses) {
+      const successes = responses.filter(({ reading }) => reading === "success").length;
+      [asked, served] = [asked + CLIENTS.atOnce, served + successes];
+      return served >= count || (asked >= count && successes === 0);
+    },
   });
   await target.waits.drain(learnt.quietMs);
   await target.waits.settle(learnt.quietMs, POLL_MS_MAX);
-  return { first, checkpoint: await aged(route, await target.state.checkpoint(), 0, waitMs), otherKeys: sent.length };
+  const filled = await target.state.checkpoint();
+  const stored = sent.filter(
+    ({ request, response }) =>
+      response?.reading === "success" || storedFormsOf(request.key ?? "").some((form) => holds(filled, form)),
+  );
+  const checkpoint = await aged(route, filled, 0, waitMs);
+  return { first, checkpoint, otherKeys: sent.length, isFilled: stored.length >= count };
 }
 
 /** Whether a new row of the first request is gone at the end, or a row that it wrote no longer has its key. */

@@ -14,17 +14,10 @@ import { type Bounds, LONGEST_MS, narrowed } from "../../experiments/life/usual-
 import type { JourneyRoute, Phase } from "../../journey-route.ts";
 import { noteUnplayed, type Unplayed } from "../../keys/unplayed.ts";
 import { whyNoKey } from "../payload/without-key.ts";
-import {
-  aged,
-  CLEANUP_MS_MAX,
-  cleanupsOf,
-  hasCleanupInSource,
-  hasCountedCleanup,
-  justCompleted,
-  sweepsOf,
-} from "./aged-key.ts";
+import { aged, CLEANUP_MS_MAX, cleanupsOf, hasCleanupInSource, justCompleted, sweepsOf } from "./aged-key.ts";
 import { SLOW_CLEANUP, unplayedCleanup } from "./cleanup.ts";
 import { failsBesideCleanup } from "./cleanup-trials.ts";
+import { hasCountedCleanup } from "./counted-cleanup.ts";
 
 /** Margins around the expiry of a key. Stores count whole seconds, and a busy machine needs a few more to send the retry. */
 const MARGIN_MS = { measured: 1_000, promised: 4_000 };
