@@ -5,6 +5,8 @@
  * - `/newest` keeps only its newest 20 keys, and `/roomy` its newest 5,000.
  * - `/counted` has that cap too, but counts its keys first.
  * - `/once` refuses a second payment, and so does `/shared`, which uses the table of `/right`.
+ * - `/leaves` frees its key if the client has disconnected.
+ * - `/cached` answers retries from a list of responses in Redis. `/announces` fills such a list, but never reads it.
  * - `/receipts` also hashes its keys. Each retry writes another receipt, which has the response and a random token.
  * - `/signups` ignores its key, and has a unique name. `/members` has that too, but replays under a hash of its key and
  *   that name, so another name runs.
@@ -13,6 +15,7 @@
 import { createHash, randomBytes, randomUUID } from "node:crypto";
 import { createServer } from "node:http";
 import { text } from "node:stream/consumers";
+import { createClient } from "@redis/client";
 import pg from "pg";
 
 const KEPT: Readonly<Record<string, number>> = { newest: 20, roomy: 5_000 };
@@ -24,11 +27,16 @@ const TABLES: Readonly<Record<string, string>> = {
   counted: "kappa",
   once: "lambda",
   shared: "alpha",
+  leaves: "iota",
+  cached: "zeta",
+  announces: "epsilon",
   receipts: "omega",
   signups: "sigma",
   members: "theta",
 };
 
+const { REDIS_URL } = process.env;
+const redis = REDIS_URL ? await createClient({ url: REDIS_URL }).on("error", console.error).connect() : undefined;
 const pool = new pg.Pool({ connectionString: process.env["DATABASE_URL"] }).on("error", () => undefined);
 pool.on("connect", (db) => db.on("error", () => undefined));
 await pool.query(`select pg_advisory_xact_lock(1);
@@ -84,12 +92,18 @@ createServer(async (request, response) => {
   response.setHeader("content-type", "application/json");
   if (request.method === "GET" || !key || !TABLES[route])
     return response.writeHead(route === "health" ? 200 : 404).end("{}");
+  const mark = createHash("md5").update(key).digest("hex");
+  const latest = route === "cached" ? await redis?.lRange(route, 0, -1).catch(() => []) : [];
+  const cached = latest?.find((one) => one.startsWith(mark));
+  if (cached) return response.writeHead(201).end(cached.slice(mark.length));
   const db = await pool.connect();
   try {
     await db.query("begin");
     const hasNames = route === "signups" || route === "members";
     const body = await (hasNames ? register(db, route, key, await text(request)) : pay(db, route, key));
     await db.query(body ? "commit" : "rollback");
+    if (route === "leaves" && request.socket.destroyed) await db.query("delete from iota where name = $1", [key]);
+    await redis?.lPush(route, mark + body).catch(console.error);
     db.release();
     return response.writeHead(body ? 201 : 409).end(body ?? '{"error":"name taken"}');
   } catch {

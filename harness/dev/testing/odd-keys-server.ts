@@ -64,6 +64,8 @@ function replyToUsedKey(url: string, stored: { payload: string; reply: Reply | n
   const amountIn = (text: string): number => Math.round(JSON.parse(text).amount);
   if (url === "/rounds" && stored.reply && amountIn(stored.payload) === amountIn(payload) && payload.includes("."))
     return stored.reply;
+  const joined = (text: string): string => Object.values(JSON.parse(text)).join("");
+  if (url === "/joins" && stored.reply && joined(stored.payload) === joined(payload)) return stored.reply;
   if (stored.payload !== payload) return [422, { error: "another payload" }];
   return stored.reply ?? [409, { error: "in progress" }];
 }

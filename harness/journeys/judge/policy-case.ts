@@ -62,11 +62,13 @@ export function isRecord(comparison: Comparison): (difference: StateDifference) 
 /**
  * Whether the difference is in an idempotency-key table, and is not a second row for one key.
  * A request with a new key may store it even if it changes nothing else, as the loser of a race for a limit may.
- * A record that does not show its key may get a new name in each try, so its rows are not counted.
+ * A record that does not show its key may get a new name in each try, so its rows are not counted. Nor are those of
+ * a list that only answers retries.
  */
 export function isOfKeyRecord({ role, difference: { side, change }, clean, trial, group }: Case): boolean {
-  const { keyRecords, holdsKey } = group.facts.evidence;
-  if (role?.kind === "keys" && keyRecords.includes(change.place) && !holdsKey.includes(change.place)) return true;
+  const { keyRecords, holdsKey, replayed = [] } = group.facts.evidence;
+  const isHidden = keyRecords.includes(change.place) && !holdsKey.includes(change.place);
+  if (role?.kind === "keys" && (isHidden || replayed.includes(change.place))) return true;
   const rowsIn = ({ end }: typeof trial): number => end.changes.filter(({ place }) => place === change.place).length;
   const isLimit = trial.end.identity?.family === "limit";
   const keys = new Set(trial.sent.map((member) => (isLimit || member.endsWith(NEW_KEY) ? member : ""))).size;

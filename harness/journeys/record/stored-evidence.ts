@@ -94,7 +94,7 @@ export function hashOf({ table, after = {} }: ChangedRow): string | undefined {
   return identity.find((one) => LONG_HASH.test(one));
 }
 
-function storesResponseOf(request: JourneyRequest, row: ChangedRow): boolean {
+export function storesResponseOf(request: JourneyRequest, row: ChangedRow): boolean {
   return bodiesOf(request).some((body) => storesResponse(row, body));
 }
 

@@ -11,6 +11,8 @@ export interface RoleEvidence {
    * shows the key, the copies of the response that expire in Redis, or that a hash identifies.
    */
   readonly keyRecords: readonly string[];
+  /** The records of keys in Redis from which an experiment has got a retry's response. */
+  readonly replayed?: readonly string[];
   /** The tables that the service reads without a request, such as a job queue. */
   readonly polled: readonly string[];
   /** The tables that a request writes but leaves unchanged in the end, such as a table of locks. */

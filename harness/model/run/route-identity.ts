@@ -52,6 +52,7 @@ export const FORMS = {
   unusualKey: "with an unusual key",
   longText: "with a long text",
   fraction: "with a fraction in a number",
+  movedDigit: "with a digit moved between two fields",
   refused: "with a refused payload",
 } as const;
 

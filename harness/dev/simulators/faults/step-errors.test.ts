@@ -70,9 +70,8 @@ describe("errors", () => {
 describe("deadlocks", () => {
   const [a, b, d, e] = ["deadlock @lock a", "deadlock @update b", "deadlock @update d", "deadlock @update e"];
   test.for<Case>([
-    ["--quick has a deadlock at the last lock before each effect", {}, [b, d, e, `later-deadlock: ${a}`]],
-    ["a whole run has one at each lock", { isQuick: false }, [a, b, d, e]],
-    ["a shared job gets none", { triesJob: false }, [b, d, `later-deadlock: ${a}`, `shared-job: ${e}`]],
+    ["each lock gets one, also with --quick", {}, [a, b, d, e]],
+    ["a shared job gets none", { triesJob: false }, [a, b, d, `shared-job: ${e}`]],
   ])("%s", async ([, sketch, lines]) => {
     expect(
       (

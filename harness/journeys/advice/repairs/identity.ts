@@ -85,6 +85,12 @@ const REPAIRS = {
     text: "Put each number into the fingerprint as the handler uses it, and do not round it there.",
     fact: "Under a used key, another whole number gets no replay. A number that differs by a fraction gets one.",
   },
+  movedDigit: {
+    id: "separate-fields",
+    title: "keep the fields of a fingerprint apart",
+    text: "Hash the JSON of the fields, and not their joined texts.",
+    fact: "Two payloads whose fields join to the same text count as one. A change of one field alone gets no replay.",
+  },
   refused: {
     id: "end-claim-on-error",
     title: "end the claim when a request is refused",

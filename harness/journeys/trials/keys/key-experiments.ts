@@ -182,7 +182,7 @@ function alone(route: KeyedRoute, sent: Sent) {
   return playWithKey(unjudged(route), (play) => play.send(sent));
 }
 
-function fieldsOf({ request, key }: KeyedRoute): readonly BodyField[] {
+export function fieldsOf({ request, key }: KeyedRoute): readonly BodyField[] {
   return bodyFieldsOf(request.request).filter(({ value }) => String(value) !== key);
 }
 

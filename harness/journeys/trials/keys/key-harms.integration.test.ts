@@ -17,6 +17,7 @@ const BROKEN = {
   "/folds-mixed": "a second request with a key that differs only in case",
   "/locks-by-suffix": "a second request with the first key and a suffix",
   "/rounds": "a second request with a fraction in a number",
+  "/joins": "a second request with a digit moved between two fields",
   "/keeps-claim": "a second request with a refused payload",
   "/forgets-refusal": "a second request with a refused payload",
   "/frees-used-key": "a repeat that follows a refused payload",

@@ -4,7 +4,7 @@ import { tryAll } from "../columns/try-plans.ts";
 import { hasOwnKey, type JourneyRoute, type Phase } from "../journey-route.ts";
 import { type Screened, withItsKey } from "./key-play.ts";
 import { screenOddKeys } from "./odd-keys.ts";
-import { screenFraction, screenLongResponse } from "./odd-payloads.ts";
+import { screenFraction, screenJoinedFields, screenLongResponse } from "./odd-payloads.ts";
 import { screenRefusal } from "./refused-request.ts";
 
 export const tryKeyHarms: Phase = async (route) => {
@@ -27,7 +27,7 @@ async function screenAll(route: JourneyRoute): Promise<readonly Screened[]> {
   const keyed = await withItsKey(route, key);
   const all: Screened[] = [];
   if (keyed.work.places.length > 0)
-    for (const screen of [screenOddKeys, screenLongResponse, screenFraction, screenRefusal])
+    for (const screen of [screenOddKeys, screenLongResponse, screenFraction, screenJoinedFields, screenRefusal])
       all.push(...(await screen(keyed)));
   return all;
 }

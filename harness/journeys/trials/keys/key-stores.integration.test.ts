@@ -9,8 +9,8 @@ import { reportSchema } from "../../../report/report.ts";
 const SERVER = join(import.meta.dirname, "../../../dev/testing/key-store-server.js");
 const SLOW = { timeout: 200_000 };
 
-async function run(routes: readonly string[], only: string) {
-  const env = { PORT: "${port}", DATABASE_URL: "${postgres}" };
+async function run(routes: readonly string[], only: string, stores = {}) {
+  const env = { PORT: "${port}", DATABASE_URL: "${postgres}", ...stores };
   const target = {
     name: "key-stores",
     start: { command: `exec node ${SERVER}`, env, ready: "GET /health", replicas: 1 },
@@ -60,4 +60,15 @@ test("another payload may run only on a route that ignores its key, which then g
     ["pass", { state: "limit", reason: expect.stringContaining("ignores its key") }],
     ["fail", { state: "fail" }],
   ]);
+});
+
+test("a key that commits with its work must outlast a disconnect", SLOW, async () => {
+  const { rows, stdout } = await run(["right", "leaves"], "disconnect-during-call");
+  expect(rows.map(({ result }) => result)).toEqual(["pass", "fail"]);
+  expect(stdout).toContain("keep the key when its client disconnects");
+});
+
+test("a list of responses is a record of keys only if retries read it", { ...SLOW, tags: "redis" }, async () => {
+  const { rows } = await run(["cached", "announces"], "duplicates-at-once", { REDIS_URL: "${redis}" });
+  expect(rows.map(({ result }) => result)).toEqual(["pass", "fail"]);
 });

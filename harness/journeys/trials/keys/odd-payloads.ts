@@ -1,14 +1,18 @@
-/** Looks for payloads that the record of a key stores only in part: a long text, and a number with a fraction. */
+/** Looks for what the record of a key may lose of a payload: a long text, a fraction, or the border between fields. */
 
+import type { BodyField } from "../../../http/actions/request/body-fields.ts";
 import { FORMS } from "../../../model/run/route-identity.ts";
 import { variedValue } from "../../../model/target/payload-variation.ts";
 import { sequenceTrial } from "../../plans/route-plans.ts";
 import { effectAlone } from "../experiments/requests/lone-effect.ts";
 import { copyOf } from "../experiments/requests/variants.ts";
 import { join } from "../journey-route.ts";
-import { echoedFields, longRequests, numberFields } from "./key-experiments.ts";
+import { echoedFields, fieldsOf, longRequests, numberFields } from "./key-experiments.ts";
 import { isReplay, type KeyedRoute, playWithKey, type Screened } from "./key-play.ts";
 import { isUnprotected, repeatOf } from "./odd-keys.ts";
+
+/** A fingerprint joins all its fields in the same way, so a few of them show that way. */
+const JOINED_FIELDS_MAX = 4;
 
 /** A response that repeats a long text may not fit into the record of its key. */
 export async function screenLongResponse(route: KeyedRoute): Promise<readonly Screened[]> {
@@ -42,4 +46,34 @@ export async function screenFraction(route: KeyedRoute): Promise<readonly Screen
     return sequenceTrial("variation", sent, { expects: [[route.name], sent] });
   };
   return [{ isSuspect: isRounded && (await effectAlone(route, other)) === "other", plan }];
+}
+
+/** A fingerprint may join its fields without a separator, and so take `shop` and 1500 for `shop1` and 500. */
+export async function screenJoinedFields(route: KeyedRoute): Promise<readonly Screened[]> {
+  const fields = fieldsOf(route)
+    .filter(({ value }) => typeof value === "string" || (Number.isInteger(value) && Number(value) > 0))
+    .slice(0, JOINED_FIELDS_MAX);
+  if (fields.length < 2 || route.contract !== undefined || route.request.measuredKey) return [];
+  const withText = (field: BodyField, text: string) => field.set(typeof field.value === "number" ? Number(text) : text);
+  return playWithKey(route, async (play) => {
+    const all: Screened[] = [];
+    for (const later of fields) {
+      const [key, request] = [play.anotherKey(), withText(later, `1${later.value}`)];
+      const first = await play.send({ key, request });
+      const isCompared = first.reading === "success" && !isReplay(await play.send({ key }), first);
+      for (const earlier of fields.filter((one) => one !== later)) {
+        const other = withText(earlier, `${earlier.value}1`);
+        const isSuspect = isCompared && isReplay(await play.send({ key, request: other }), first);
+        const plan = () => {
+          const sent = [
+            copyOf(route.request, `with a longer ${later.name}`, request),
+            copyOf(route.request, `from ${later.name} to ${earlier.name}, ${FORMS.movedDigit}`, other),
+          ].map((one) => join(route, one));
+          return sequenceTrial("variation", sent, { expects: [sent.slice(0, 1), sent] });
+        };
+        all.push({ isSuspect, plan });
+      }
+    }
+    return all;
+  });
 }

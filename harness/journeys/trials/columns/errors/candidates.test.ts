@@ -43,16 +43,6 @@ test("script-of-queue holds for a script in a job, and not for one of the handle
   expect(errorsOf("eval, job, eval").map((one) => one.endsWith("script-of-queue"))).toEqual([false, true]);
 });
 
-test("later-deadlock leaves each transaction a deadlock at its last lock", () => {
-  const handler = sketchedHandler("lock a, update b, commit b, update c, select d, commit c");
-  expect(deadlockTrials(handler, true).map(({ settledBy }) => settledBy?.id)).toEqual([
-    "later-deadlock",
-    undefined,
-    undefined,
-  ]);
-  expect(toPlay(deadlockTrials(handler, false))).toHaveLength(3);
-});
-
 test("fails-with-statement needs a statement that can write other tables", () => {
   const fateOf = (text: string) => fateOfWrite("totals", sketchedHandler(text).points);
   expect(["update totals", "insert view", "select totals, insert a"].map(fateOf)).toMatchObject([
@@ -62,15 +52,12 @@ test("fails-with-statement needs a statement that can write other tables", () =>
   ]);
 });
 
-test("later-deadlock holds neither for a statement that keeps no lock, nor before an implicit commit", () => {
+test("an implicit commit gets no deadlock of its own", () => {
   const points = sketchedHandler("select a, update b, autocommit b").points.map((one) => ({
     ...one,
     mayDeadlock: true,
   }));
-  expect(deadlockTrials({ member: "A", points }, true).map(({ settledBy }) => settledBy)).toEqual([
-    undefined,
-    undefined,
-  ]);
+  expect(toPlay(deadlockTrials({ member: "A", points }))).toHaveLength(2);
 });
 
 test("a write that lasts without a commit loses its reply too", () => {

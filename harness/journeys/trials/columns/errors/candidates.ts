@@ -12,14 +12,9 @@ import {
   type Handler,
   LONG_LOOP_TURNS,
   loopRuleOf,
-  type ObservedStep,
 } from "../../../plans/route-plans.ts";
 
 const OF_QUEUE = implied("script-of-queue", "that script belongs to the library of the queue, and not to the service");
-const LATER_DEADLOCK = implied(
-  "later-deadlock",
-  "a deadlock at a later statement of its transaction undoes this one too",
-);
 
 /** Plans an error at each statement and call, and the loss of the reply to each call. */
 export function errorTrials({ member, points }: Handler): readonly PlannedTrial[] {
@@ -84,16 +79,13 @@ export function earlySuccessTrials({ member, points }: Handler): readonly Planne
     );
 }
 
-/** Plans a deadlock at each statement that can wait for a lock. `--quick` plays the last one of each transaction. */
-export function deadlockTrials({ member, points }: Handler, isQuick: boolean): readonly PlannedTrial[] {
-  const mayDeadlock = (one?: ObservedStep): boolean => one?.mayDeadlock === true && !one.at.isImplicit;
-  return points.flatMap((one, index) => {
-    if (!mayDeadlock(one) || !one.at.statement) return [];
-    const next = points.slice(index + 1).find((later) => later.isDurable || mayDeadlock(later));
-    const isUndone = isQuick && one.isLocking && mayDeadlock(next);
-    const plan = faultTrial(member, { id: "write-refused", form: "deadlock", at: one.at });
-    return settled(plan, isUndone ? LATER_DEADLOCK : loopRuleOf(one, points));
-  });
+/** Plans a deadlock at each statement that can wait for a lock. Each may have its own handler of that error. */
+export function deadlockTrials({ member, points }: Handler): readonly PlannedTrial[] {
+  return points
+    .filter(({ at, mayDeadlock }) => mayDeadlock && at.statement && !at.isImplicit)
+    .map((one) =>
+      settled(faultTrial(member, { id: "write-refused", form: "deadlock", at: one.at }), loopRuleOf(one, points)),
+    );
 }
 
 export function lostResponseTrial(member: string): TrialPlan {

@@ -30,7 +30,7 @@ const PAYMENT = /charge|pay|capture|debit|transfer|refund|authori[sz]|withdraw/i
 const NOTICE = /mail|sms|message|notif|event|hook|receipt|track/i;
 
 export const tryDeadlocks: Phase = async ({ run }, extent) =>
-  tryAll(run, withoutTriedJobs(deadlockTrials(await handlerOf(run, run.name), extent.isQuick), extent));
+  tryAll(run, withoutTriedJobs(deadlockTrials(await handlerOf(run, run.name)), extent));
 
 export const tryThrottles: Phase = async (route, extent) => {
   const calls = await callsOf(route, { ...extent, triesJob: true });
@@ -104,6 +104,11 @@ export const tryDisconnects: Phase = async (route, extent) => {
   if (route.request.onceBy === undefined) return;
   const calls = await pointsOf(route, extent, ({ at }) => at.kind === "call" && !at.isLate);
   const chosen = [...new Set([...calls, (await claimedPoint(route)) ?? []].flat())];
+  // A key that commits with its work can still be freed afterwards, because its client has left.
+  if (chosen.length === 0 && hasClientKey(route)) {
+    const writes = await pointsOf(route, extent, ({ at }) => !at.isLate && ["write", "commit"].includes(at.kind));
+    chosen.push(...[writes.find(({ kind }) => kind === "commit") ?? writes[0] ?? []].flat());
+  }
   const strict = promisesOf(route)?.levels["no-blind-reexecution"] === "must" && ({ isStrict: true } as const);
   for (const at of chosen)
     await route.run.try(faultTrial(route.name, { id: "response-lost", form: "disconnect", at, ...strict }));

@@ -13,7 +13,11 @@ export function deletesOldRows(code: string, table: string): boolean {
 }
 
 export function deletesByCount(code: string, table: string): boolean {
-  return deletionsIn(code, table).some(({ after }) => BEYOND_NEWEST.test(after.split(/[;`]/)[0] ?? ""));
+  return deleteStatementsIn(code, table).some((one) => BEYOND_NEWEST.test(one));
+}
+
+export function deleteStatementsIn(code: string, table: string): readonly string[] {
+  return deletionsIn(code, table).map(({ after }) => after.split(/[;`]/)[0]?.toLowerCase() ?? "");
 }
 
 /** The code around each deletion that names the table, or its model. */

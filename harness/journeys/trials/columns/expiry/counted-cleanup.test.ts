@@ -1,4 +1,5 @@
 import { expect, test } from "vitest";
+import { deleteStatementsIn } from "./cleanup-in-code.ts";
 import { collectsKey, ranksKeys } from "./counted-cleanup.ts";
 
 const cells = { id: "17", userId: "3", token: "k-1", created: "1799535600" };
@@ -33,4 +34,10 @@ test.each([
   ["keys", { token: "k-1" }, false],
 ])("%s with %j collects the keys: %s", (place, after, isCollected) => {
   expect(collectsKey({ place, after }, "k-1")).toBe(isCollected);
+});
+
+test("a deletion by position is found in the source too", () => {
+  const source = 'if (id % 100 === 0) await db.query("DELETE FROM keys WHERE id <= $1", [id - 100]);';
+  const row = { table: "keys", cells, keyColumns: ["token"] };
+  expect(deleteStatementsIn(source, "keys").map((one) => ranksKeys(one, row))).toEqual([true]);
 });

@@ -8,7 +8,7 @@ import { type ChangedRow, changedRows } from "../../../play/state/checkpoint.ts"
 import { keyColumnsOf, storedFormsOf } from "../../../record/stored-evidence.ts";
 import type { JourneyRoute } from "../../journey-route.ts";
 import { cleanupsOf, sweepsOf, tablesOfKey } from "./aged-key.ts";
-import { deletesByCount } from "./cleanup-in-code.ts";
+import { deleteStatementsIn, deletesByCount } from "./cleanup-in-code.ts";
 
 /** Matches the Redis commands that measure or trim a collection, also under the names that clients give them. */
 const SIZES_COLLECTION = /\b([lx]trim|[lhx]len|[sz]card|zpop(min|max)|zremrangebyrank)\b/i;
@@ -35,10 +35,12 @@ export async function hasCountedCleanup(route: JourneyRoute): Promise<boolean> {
   const records = rows
     .filter(({ place }) => run.facts.evidence?.keyRecords.includes(place) && !isInRedis({ table: place }))
     .map((row) => ({ table: baseNameOf(row.place), cells: row.after ?? {}, keyColumns: keyColumnsOf(row, request) }));
+  // A service may trim only now and then, so its source counts too.
+  const statementsOn = ({ table }: KeyRow) => [...statements, ...code.flatMap((one) => deleteStatementsIn(one, table))];
   const isCollected = rows.some((row) => collectsKey(row, request.key ?? ""));
   return (
     tablesOfKey(route).some((table) => code.some((text) => deletesByCount(text, table))) ||
-    records.some((row) => statements.some((one) => ranksKeys(one, row))) ||
+    records.some((row) => statementsOn(row).some((one) => ranksKeys(one, row))) ||
     (isCollected && code.some((text) => SIZES_COLLECTION.test(text)))
   );
 }

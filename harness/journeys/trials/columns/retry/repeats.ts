@@ -10,6 +10,7 @@ import type { Baseline } from "../../../play/baselines/baselines.ts";
 import { callCountOf } from "../../../play/baselines/baselines.ts";
 import type { JourneyRoute } from "../../journey-route.ts";
 import { checkHiddenRecords } from "./hidden-records.ts";
+import { findReplayedCopies } from "./replayed-copies.ts";
 import { noteUnseenEffects } from "./unseen-effects.ts";
 
 const REPEATS_AFTER_SURPLUS = 6;
@@ -23,6 +24,7 @@ export async function learnRepeat(route: JourneyRoute): Promise<void> {
   await baselines.of([]);
   const [once, twice] = [await baselines.of([name]), await baselines.of([name, name])];
   await checkHiddenRecords(route);
+  await findReplayedCopies(route);
   await noteUnseenEffects(route, once, twice);
   learnt.results.learnFromRepeat(twice.play.outcomes, run.judge.sideTablesOf(run.record()));
   const added = comparison.differences(twice.trial.end.changes, once.trial.end.changes).map(({ change }) => change);
