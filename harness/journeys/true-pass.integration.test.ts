@@ -98,7 +98,7 @@ test("a cache, a record of keys, and the tries of a job need no answer under any
 test(
   "a log is a note while the snapshot lists it, and a question without that name",
   async () => {
-    const { run, snapshot } = await studio("studio", ["logins", "lessons"]);
+    const { run, snapshot } = await studio("studio", ["logins", "cards"], { FIXED: "1" });
     expect((await run("--update-routes")).code).toBe(0);
     const text = await readFile(snapshot, "utf8");
     expect(text).toContain("logs: [audit_log, sessions, teachers.last_login]");
