@@ -5,6 +5,7 @@
  * - `/newest` keeps only its newest 20 keys, and `/roomy` its newest 5,000.
  * - `/counted` has that cap too, but counts its keys first.
  * - `/once` refuses a second payment, and so does `/shared`, which uses the table of `/right`.
+ * - `/prepaid` spends a balance that lasts for one payment, and keeps only 20 keys.
  * - `/leaves` frees its key if the client has disconnected.
  * - `/cached` answers retries from a list of responses in Redis. `/announces` fills such a list, but never reads it.
  * - `/receipts` also hashes its keys. Each retry writes another receipt, which has the response and a random token.
@@ -18,7 +19,7 @@ import { text } from "node:stream/consumers";
 import { createClient } from "@redis/client";
 import pg from "pg";
 
-const KEPT: Readonly<Record<string, number>> = { newest: 20, roomy: 5_000 };
+const KEPT: Readonly<Record<string, number>> = { newest: 20, prepaid: 20, roomy: 5_000 };
 const TABLES: Readonly<Record<string, string>> = {
   right: "alpha",
   hashed: "bravo",
@@ -27,6 +28,7 @@ const TABLES: Readonly<Record<string, string>> = {
   counted: "kappa",
   once: "lambda",
   shared: "alpha",
+  prepaid: "eta",
   leaves: "iota",
   cached: "zeta",
   announces: "epsilon",
@@ -43,6 +45,8 @@ await pool.query(`select pg_advisory_xact_lock(1);
   create table if not exists payments (id uuid primary key, amount int);
   create table if not exists latest (at bigserial primary key, payment uuid unique);
   create table if not exists invoices (route text primary key);
+  create table if not exists wallets (id int primary key, balance int);
+  insert into wallets values (1, 5000) on conflict do nothing;
   create table if not exists receipts (token text primary key, body text);
   ${Object.values(TABLES)
     .map((table) => `create table if not exists ${table} (name text primary key, at bigserial, body text);`)
@@ -58,6 +62,8 @@ async function pay(db: pg.PoolClient, route: string, key: string): Promise<strin
     const isSingle = route === "once" || route === "shared";
     if (isSingle && !(await db.query("insert into invoices values ($1) on conflict do nothing", [route])).rowCount)
       return undefined;
+    const debit = "update wallets set balance = balance - 4999 where balance >= 4999";
+    if (route === "prepaid" && !(await db.query(debit)).rowCount) return undefined;
     await db.query("insert into payments values ($1, 4999)", [id]);
   }
   const [{ body }] = (await db.query(`select body from ${table} where name = $1`, [name])).rows;
@@ -105,6 +111,7 @@ createServer(async (request, response) => {
     if (route === "leaves" && request.socket.destroyed) await db.query("delete from iota where name = $1", [key]);
     await redis?.lPush(route, mark + body).catch(console.error);
     db.release();
+    if (!body && route === "prepaid") return response.writeHead(402).end('{"error":"the balance is too low"}');
     return response.writeHead(body ? 201 : 409).end(body ?? '{"error":"name taken"}');
   } catch {
     db.release(true);

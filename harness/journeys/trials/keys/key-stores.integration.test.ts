@@ -28,18 +28,19 @@ async function run(routes: readonly string[], only: string, stores = {}) {
 }
 
 test("a store of only the newest keys fails, or gets no tick if no trial fills it", SLOW, async () => {
-  const routes = ["shared", "right", "newest", "roomy", "counted", "once"];
+  const routes = ["shared", "right", "newest", "prepaid", "roomy", "counted", "once"];
   const { stdout, directory, rows } = await run(routes, "expired-retention");
   expect(rows.map(({ cells }) => cells?.find(({ situation }) => situation === "expiry"))).toMatchObject([
     { state: "pass" },
     { state: "pass" },
+    { state: "fail" },
     { state: "fail" },
     { state: "limit", reason: expect.stringContaining("only the newest keys") },
     { state: "limit", reason: expect.stringContaining("only the newest keys") },
     { state: "limit", reason: expect.stringContaining("no trial filled its store") },
   ]);
   expect(stdout).toContain("delete keys by their age");
-  expect((await idemproof(["again"], { directory })).stdout).toContain("0 fixed, 1 failed again");
+  expect((await idemproof(["again"], { directory })).stdout).toContain("0 fixed, 2 failed again");
 });
 
 test("a table of responses under a hash is a record of keys only if a retry needs its row", SLOW, async () => {

@@ -58,7 +58,8 @@ export async function retryAfterRateLimit(route: JourneyRoute, clientsMax: numbe
 async function afterRefusal(route: JourneyRoute, count: number): Promise<TrialPlan | undefined> {
   const { name, plays, requests, target, learnt } = route;
   const play = await plays.begin(sequenceTrial("clean", [name]));
-  const sent = await sendOtherKeys(route, play, { count, isEnough: (responses) => responses.some(isLimited) });
+  const next = (responses: readonly ReadResponse[]): number => (responses.some(isLimited) ? 0 : CLIENTS.atOnce);
+  const sent = await sendOtherKeys(route, play, { count, next });
   const refused = sent.find(({ response }) => isLimited(response))?.request;
   await target.waits.drain(learnt.quietMs);
   if (refused === undefined) return undefined;

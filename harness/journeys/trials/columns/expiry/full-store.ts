@@ -6,14 +6,13 @@
 import { onceFor } from "../../../../core/once-for.ts";
 import type { Row } from "../../../../model/run/store-state.ts";
 import { sequenceTrial } from "../../../plans/route-plans.ts";
-import { POLL_MS_MAX } from "../../../play/background/polls.ts";
-import { Play } from "../../../play/play.ts";
 import type { RestorableTarget } from "../../../play/service/restorable-target.ts";
 import { type Checkpoint, changedRows, holds, tablesIn } from "../../../play/state/checkpoint.ts";
 import { storedFormsOf } from "../../../record/stored-evidence.ts";
-import { CLIENTS, sendOtherKeys } from "../../experiments/requests/other-keys.ts";
+import { CLIENTS } from "../../experiments/requests/other-keys.ts";
 import { hasOwnKey, type JourneyRoute, type Phase } from "../../journey-route.ts";
 import { aged, CLEANUP_MS_MAX, justCompleted, tablesOfKey } from "./aged-key.ts";
+import { fillStore } from "./fill-store.ts";
 import { whyNoOldKey } from "./retention-trials.ts";
 
 const FULL_STORE = { situation: "expiry", id: "a repeat after many other keys" } as const;
@@ -52,21 +51,9 @@ export const tryFullStore: Phase = async (route, { isQuick }) => {
  * succeeds, or if its key is stored with its refusal.
  */
 export async function afterOtherKeys(route: JourneyRoute, count: number, waitMs: number) {
-  const { name, target, learnt } = route;
   const first = await justCompleted(route);
-  let [asked, served] = [0, 0];
-  // Requests that go together may conflict, so more follow while any succeeds.
-  const sent = await sendOtherKeys(route, new Play(route, sequenceTrial("clean", [name]), first), {
-    count: CLIENTS.atOnce * count,
-    isEnough(responses) {
-      const successes = responses.filter(({ reading }) => reading === "success").length;
-      [asked, served] = [asked + CLIENTS.atOnce, served + successes];
-      return served >= count || (asked >= count && successes === 0);
-    },
-  });
-  await target.waits.drain(learnt.quietMs);
-  await target.waits.settle(learnt.quietMs, POLL_MS_MAX);
-  const filled = await target.state.checkpoint();
+  const sent = await fillStore(route, first, count);
+  const filled = await route.target.state.checkpoint();
   const stored = sent.filter(
     ({ request, response }) =>
       response?.reading === "success" || storedFormsOf(request.key ?? "").some((form) => holds(filled, form)),

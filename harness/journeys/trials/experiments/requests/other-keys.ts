@@ -13,23 +13,23 @@ export const CLIENTS = { quick: 48, whole: 120, atOnce: 6 };
 
 interface Crowd {
   readonly count: number;
-  /** Whether to stop after the requests that went together, and got these responses. */
-  isEnough(responses: readonly ReadResponse[]): boolean;
+  /** How many requests follow those that went together, and got these responses. With 0, no more are sent. */
+  next(responses: readonly ReadResponse[]): number | Promise<number>;
 }
 
 /** Returns each request that was sent, with its response. */
-export async function sendOtherKeys(route: JourneyRoute, play: Play, { count, isEnough }: Crowd) {
+export async function sendOtherKeys(route: JourneyRoute, play: Play, { count, next }: Crowd) {
   const sent: { readonly request: FixedRequest; readonly response: ReadResponse | undefined }[] = [];
   const clients = Array.from({ length: count }, (_, at) => asClient(route, `(client ${at + 1})`));
   for (const client of clients) route.requests.set(client.name, client);
   try {
-    while (sent.length < count && !play.isHanging) {
-      const some = clients.slice(sent.length, sent.length + CLIENTS.atOnce);
+    for (let size = CLIENTS.atOnce; size > 0 && sent.length < count && !play.isHanging; ) {
+      const some = clients.slice(sent.length, sent.length + size);
       const names = some.map(({ name }) => name);
       const responses = await play.send(names, 0, { isOneReplica: true });
       for (const request of some)
         sent.push({ request, response: responses.find((one) => one.member === request.name) });
-      if (isEnough(responses)) break;
+      size = await next(responses);
     }
     return sent;
   } finally {
