@@ -8,6 +8,7 @@
  * - `/prepaid` spends a balance that lasts for one payment, and keeps only 20 keys.
  * - `/leaves` frees its key if the client has disconnected.
  * - `/cached` answers retries from a list of responses in Redis. `/announces` fills such a list, but never reads it.
+ * - `/objects` stores each payment in Redis under its id, and answers retries from there.
  * - `/receipts` also hashes its keys. Each retry writes another receipt, which has the response and a random token.
  * - `/signups` ignores its key, and has a unique name. `/members` has that too, but replays under a hash of its key and
  *   that name, so another name runs.
@@ -30,6 +31,7 @@ const TABLES: Readonly<Record<string, string>> = {
   shared: "alpha",
   prepaid: "eta",
   leaves: "iota",
+  objects: "rho",
   cached: "zeta",
   announces: "epsilon",
   receipts: "omega",
@@ -93,6 +95,10 @@ async function register(db: pg.PoolClient, route: string, key: string, payload: 
   return isNew || rows.length > 0 ? payload : undefined;
 }
 
+async function storedObject(body: string): Promise<string> {
+  return (await redis?.set(`payment:${JSON.parse(body).id}`, body, { NX: true, GET: true })) ?? body;
+}
+
 createServer(async (request, response) => {
   const [route, key] = [request.url?.slice(1) ?? "", String(request.headers["idempotency-key"] ?? "")];
   response.setHeader("content-type", "application/json");
@@ -109,10 +115,11 @@ createServer(async (request, response) => {
     const body = await (hasNames ? register(db, route, key, await text(request)) : pay(db, route, key));
     await db.query(body ? "commit" : "rollback");
     if (route === "leaves" && request.socket.destroyed) await db.query("delete from iota where name = $1", [key]);
-    await redis?.lPush(route, mark + body).catch(console.error);
+    if (route !== "objects") await redis?.lPush(route, mark + body).catch(console.error);
+    const object = route === "objects" && body ? await storedObject(body) : body;
     db.release();
     if (!body && route === "prepaid") return response.writeHead(402).end('{"error":"the balance is too low"}');
-    return response.writeHead(body ? 201 : 409).end(body ?? '{"error":"name taken"}');
+    return response.writeHead(body ? 201 : 409).end(object ?? '{"error":"name taken"}');
   } catch {
     db.release(true);
     return response.writeHead(500).end("{}");

@@ -82,7 +82,11 @@ export function keyColumnsOf({ before, after = {} }: ChangedRow, { key }: Journe
 function isHiddenRecord(row: ChangedRow, request: JourneyRequest): boolean {
   const { table, after = {} } = row;
   const name = isInRedis({ table: row.place }) ? after["expires"] && after["key"] : hashOf(row);
-  if (row.before || !name || table.dependency) return false;
+  return !row.before && Boolean(name) && !table.dependency && copiesResponse(row, name ?? "", request);
+}
+
+/** Whether the row holds the whole response, under a name that has no id of that response. */
+export function copiesResponse(row: ChangedRow, name: string, request: JourneyRequest): boolean {
   const fields = bodyFields(request.response.body.text, "");
   const values = [...fields.keys()].flatMap((pointer) => fieldText(fields, pointer) || []);
   return storesResponseOf(request, row) && !values.some((value) => contains(name, value));
@@ -94,7 +98,7 @@ export function hashOf({ table, after = {} }: ChangedRow): string | undefined {
   return identity.find((one) => LONG_HASH.test(one));
 }
 
-export function storesResponseOf(request: JourneyRequest, row: ChangedRow): boolean {
+function storesResponseOf(request: JourneyRequest, row: ChangedRow): boolean {
   return bodiesOf(request).some((body) => storesResponse(row, body));
 }
 

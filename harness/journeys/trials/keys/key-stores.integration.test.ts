@@ -70,6 +70,9 @@ test("a key that commits with its work must outlast a disconnect", SLOW, async (
 });
 
 test("a list of responses is a record of keys only if retries read it", { ...SLOW, tags: "redis" }, async () => {
-  const { rows } = await run(["cached", "announces"], "duplicates-at-once", { REDIS_URL: "${redis}" });
-  expect(rows.map(({ result }) => result)).toEqual(["pass", "fail"]);
+  const routes = ["cached", "announces", "objects"];
+  const { rows, directory } = await run(routes, "duplicates-at-once", { REDIS_URL: "${redis}" });
+  expect(rows.map(({ result }) => result)).toEqual(["pass", "fail", "pass"]);
+  const history = await readFile(join(directory, "reports/latest/history.ndjson"), "utf8");
+  expect(history.match(/(?<="replayed":)\[.*?\]/g)).toEqual(['["redis:cached"]']);
 });

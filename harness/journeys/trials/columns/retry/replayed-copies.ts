@@ -1,20 +1,22 @@
 /**
  * Finds the copies of a response in Redis that a retry is answered from, such as a list of the latest responses. They
- * are records of keys. A queued event may hold the response too, but no retry reads it.
+ * are records of keys. A queued event may hold the response too, but no retry reads it. An object that is stored
+ * under its own id stays an effect.
  */
 
 import { bodyFields, fieldText } from "../../../../model/client/request-fields.ts";
 import { isInRedis } from "../../../../model/run/writes.ts";
 import { sequenceTrial } from "../../../plans/route-plans.ts";
 import { type ChangedRow, changedRows, withCells } from "../../../play/state/checkpoint.ts";
-import { storesResponseOf } from "../../../record/stored-evidence.ts";
+import { copiesResponse } from "../../../record/stored-evidence.ts";
 import type { JourneyRoute } from "../../journey-route.ts";
 
 export async function findReplayedCopies(route: JourneyRoute): Promise<void> {
   const { request, run } = route;
   if (request.key === undefined) return;
   for (const row of changedRows(request.before, request.after)) {
-    const isCopy = isInRedis({ table: row.place }) && !row.before && storesResponseOf(request, row);
+    const name = row.after?.["key"] ?? "";
+    const isCopy = isInRedis({ table: row.place }) && !row.before && copiesResponse(row, name, request);
     if (!isCopy || !(await isReplayed(route, row))) continue;
     const { evidence } = run.facts;
     const added = (places: readonly string[] = []) => [...new Set([...places, row.place])];
