@@ -6,6 +6,7 @@
  * - `/counted` has that cap too, but counts its keys first.
  * - `/once` refuses a second payment, and so does `/shared`, which uses the table of `/right`.
  * - `/prepaid` spends a balance that lasts for one payment, and keeps only 20 keys.
+ * - `/brief` spends that balance too, and forgets a key after five minutes.
  * - `/leaves` frees its key if the client has disconnected.
  * - `/cached` answers retries from a list of responses in Redis. `/announces` fills such a list, but never reads it.
  * - `/objects` stores each payment in Redis under its id, and answers retries from there.
@@ -21,6 +22,7 @@ import { createClient } from "@redis/client";
 import pg from "pg";
 
 const KEPT: Readonly<Record<string, number>> = { newest: 20, prepaid: 20, roomy: 5_000 };
+const PREPAID = ["prepaid", "brief"];
 const TABLES: Readonly<Record<string, string>> = {
   right: "alpha",
   hashed: "bravo",
@@ -30,6 +32,7 @@ const TABLES: Readonly<Record<string, string>> = {
   once: "lambda",
   shared: "alpha",
   prepaid: "eta",
+  brief: "tau",
   leaves: "iota",
   objects: "rho",
   cached: "zeta",
@@ -52,20 +55,22 @@ await pool.query(`select pg_advisory_xact_lock(1);
   create table if not exists receipts (token text primary key, body text);
   ${Object.values(TABLES)
     .map((table) => `create table if not exists ${table} (name text primary key, at bigserial, body text);`)
-    .join("")}`);
+    .join("")}
+  alter table tau add if not exists created_at timestamptz default now()`);
 
 async function pay(db: pg.PoolClient, route: string, key: string): Promise<string | undefined> {
   const [table, kept] = [TABLES[route], KEPT[route]];
   const isHashed = route === "hashed" || route === "receipts";
   const name = isHashed ? createHash("sha256").update(`${route} ${key}`).digest("hex") : key;
   const id = randomUUID();
+  if (route === "brief") await db.query("delete from tau where created_at < now() - interval '5 minutes'");
   const claim = `insert into ${table} (name, body) values ($1, $2) on conflict do nothing`;
   if ((await db.query(claim, [name, JSON.stringify({ id, state: "paid" })])).rowCount === 1) {
     const isSingle = route === "once" || route === "shared";
     if (isSingle && !(await db.query("insert into invoices values ($1) on conflict do nothing", [route])).rowCount)
       return undefined;
     const debit = "update wallets set balance = balance - 4999 where balance >= 4999";
-    if (route === "prepaid" && !(await db.query(debit)).rowCount) return undefined;
+    if (PREPAID.includes(route) && !(await db.query(debit)).rowCount) return undefined;
     await db.query("insert into payments values ($1, 4999)", [id]);
   }
   const [{ body }] = (await db.query(`select body from ${table} where name = $1`, [name])).rows;
@@ -118,7 +123,7 @@ createServer(async (request, response) => {
     if (route !== "objects") await redis?.lPush(route, mark + body).catch(console.error);
     const object = route === "objects" && body ? await storedObject(body) : body;
     db.release();
-    if (!body && route === "prepaid") return response.writeHead(402).end('{"error":"the balance is too low"}');
+    if (!body && PREPAID.includes(route)) return response.writeHead(402).end('{"error":"the balance is too low"}');
     return response.writeHead(body ? 201 : 409).end(object ?? '{"error":"name taken"}');
   } catch {
     db.release(true);

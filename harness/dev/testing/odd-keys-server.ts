@@ -8,9 +8,15 @@ type Reply = readonly [status: number, body: object];
 
 const UUID = /^[\da-f-]{36}$/i;
 
+const digestOf = (key: string): Buffer => createHash("sha256").update(key).digest();
+
 /** The name under which a route stores a key. Without a name, the request runs unprotected. */
 const NAMES: Readonly<Record<string, (key: string) => string | undefined>> = {
-  "/hashes": (key) => createHash("sha256").update(key).digest("hex"),
+  "/hashes": (key) => digestOf(key).toString("hex"),
+  "/hashes-to-long": (key) => digestOf(key).toString("hex", 0, 8),
+  "/hashes-to-hex": (key) => digestOf(key).toString("hex", 0, 4),
+  "/hashes-to-int": (key) => String(digestOf(key).readInt32BE()),
+  "/shards": (key) => `${digestOf(key).readUInt32BE()} ${key}`,
   "/skips-long": (key) => (key.length > 128 ? undefined : key),
   "/skips-short": (key) => (key.length < 16 ? undefined : key),
   "/cuts": (key) => key.slice(0, 64),

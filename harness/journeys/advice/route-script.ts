@@ -1,6 +1,7 @@
 /** Drafts the scripts for a cause: the trials that plain requests may show, each with the checks that see its harm. */
 
 import { grouped } from "../../core/grouped.ts";
+import { formIn } from "../../model/run/route-identity.ts";
 import { type NoScript, responseFields, type TrialScript } from "../../model/run/script-plan.ts";
 import { isJobName } from "../../model/run/timed-job.ts";
 import { AFTER_RATE_LIMIT } from "../../model/run/trial-identity.ts";
@@ -89,6 +90,7 @@ function obstacleOf({ trial, violation }: FailedTrial): NoScript | undefined {
   if (plan?.flow) return { whyNot: "a script cannot interleave two flows. Send the requests of the trigger by hand" };
   if (plan?.story === AFTER_RATE_LIMIT) return { whyNot: "this failure needs enough requests to reach the rate limit" };
   if ("otherKeys" in start) return { whyNot: "this failure needs enough requests to fill the store of keys" };
+  if (formIn(trial) === "sameHash") return { whyNot: "this failure needs two keys with the same hash" };
   if (end.bound || plan?.batch || violation.rule)
     return { whyNot: "a script cannot check a rule, a batch, or a bound on effects" };
   if (fault || end.identity?.family === "database-crash" || steps.some((step) => step.do === "fail"))

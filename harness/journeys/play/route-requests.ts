@@ -4,6 +4,7 @@ import type { MemberFacts, OnceBy } from "../../model/run/route-facts.ts";
 import type { TimedJob } from "../../model/run/timed-job.ts";
 import type { Attempt, HttpRequest, Responded } from "../../model/target/operation.ts";
 import type { Caller } from "./responses/doubts.ts";
+import type { Rename } from "./service/renaming.ts";
 
 /** A request that is sent in the same way in each trial. */
 export interface FixedRequest extends MemberFacts, Caller {
@@ -22,6 +23,8 @@ export interface FixedRequest extends MemberFacts, Caller {
   readonly volatile?: readonly string[] | undefined;
   /** For a copy that reuses the key of an earlier request: the name of that request. */
   readonly keyOwner?: string | undefined;
+  /** Replaces the short hash of an earlier request's key by that of this key. A trial does that to the stored rows. */
+  readonly collision?: Rename;
   /** Signs a changed copy of the request. Absent if it has no signature, or if the secret is unknown. */
   readonly sign?: (copy: HttpRequest) => HttpRequest;
   /** For a request about an object that another member creates: makes it from that member's response in this play. */

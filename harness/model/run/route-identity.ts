@@ -48,6 +48,7 @@ export const FORMS = {
   otherMark: "with a key that differs only in punctuation",
   otherCase: "with a key that differs only in case",
   suffix: "with the first key and a suffix",
+  sameHash: "with a key that has the same short hash",
   longKey: "with a long key",
   unusualKey: "with an unusual key",
   longText: "with a long text",

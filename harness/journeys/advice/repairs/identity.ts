@@ -73,6 +73,12 @@ const REPAIRS = {
     text: "A client may choose a key that ends like one of your own records, such as `:response`. Put such a name before the key.",
     fact: OF_TWIN,
   },
+  sameHash: {
+    id: "store-whole-keys",
+    title: "identify a key by its text, or by a long hash",
+    text: "This trial simulates a collision. With 32 bits, its chance among 10,000 keys is 1%. Store the key or its SHA-256, and compare that.",
+    fact: "The service stores a hash of the key with fewer than 40 bits. This trial gives the first request's rows the hash of the second key.",
+  },
   longText: {
     id: "replay-first-response",
     title: "store the whole response, however long it is",

@@ -8,12 +8,11 @@ import { hash } from "node:crypto";
 import { scrambled } from "../../../core/scrambled.ts";
 import { replyOf } from "../../../http/actions/action.ts";
 import { offersIn } from "../../../http/actions/offers.ts";
-import { differingIds, firstOf, withEdits } from "../../../model/run/layered-rows.ts";
-import type { Row, StoreState, TableState } from "../../../model/run/store-state.ts";
-import { withRowMap } from "../../../model/run/table-state.ts";
+import type { StoreState, TableState } from "../../../model/run/store-state.ts";
 import type { HttpRequest, Outcome, Responded } from "../../../model/target/operation.ts";
 import { isOpaqueId } from "../../../model/text/ids.ts";
 import { type Checkpoint, holds } from "../state/checkpoint.ts";
+import { renamedStates } from "../state/renamed-rows.ts";
 import { type Rename, renamedOutcome, renamedRequest, renaming, textOf } from "./renaming.ts";
 
 const RANDOM_CHARACTERS_MIN = 20;
@@ -77,11 +76,11 @@ export class Aliases {
   }
 
   toStores(states: readonly StoreState[]): readonly StoreState[] {
-    return this.#current ? this.#renamed(states, this.#current.outward, new WeakMap()) : states;
+    return this.#current ? renamedStates(states, this.#first, this.#current.outward) : states;
   }
 
   fromStores(states: readonly StoreState[]): readonly StoreState[] {
-    return this.#current ? this.#renamed(states, this.#current.inward, this.#current.read) : states;
+    return this.#current ? renamedStates(states, this.#first, this.#current.inward, this.#current.read) : states;
   }
 
   toService(request: HttpRequest): HttpRequest {
@@ -103,37 +102,6 @@ export class Aliases {
     }
     return this.#issued;
   }
-
-  /** Only the rows that differ from the seed data can hold an issued value. */
-  #renamed(
-    states: readonly StoreState[],
-    rename: Rename,
-    known: WeakMap<TableState, TableState>,
-  ): readonly StoreState[] {
-    return states.map((state, at) => {
-      const tables = [...state.tables].map(([place, table]) => {
-        if (!known.has(table)) known.set(table, renamedTable(table, this.#first.states[at]?.tables.get(place), rename));
-        return [place, known.get(table) ?? table] as const;
-      });
-      return { ...state, tables: new Map(tables) };
-    });
-  }
-}
-
-function renamedTable(table: TableState, seed: TableState | undefined, rename: Rename): TableState {
-  const edits = differingIds(seed?.rows, table.rows).flatMap((id): (readonly [string, Row | undefined])[] => {
-    const row = table.rows.get(id);
-    if (row === undefined) return [];
-    const cells = Object.entries(row).map(([column, value]) => [column, value && rename(value)]);
-    return [
-      [id, undefined],
-      [rename(id), Object.fromEntries(cells)],
-    ];
-  });
-  const rows = withEdits(table.rows, edits);
-  if (edits.every(([id]) => rows.has(id)) || firstOf(rows) !== rows) return withRowMap(table, rows);
-  // Some stores find a row with a new key by its position.
-  return withRowMap(table, new Map([...table.rows].map(([id, row]) => [rename(id), rows.get(rename(id)) ?? row])));
 }
 
 /** Keeps the format, and the start, by which rows may be sorted. */

@@ -2,13 +2,14 @@
 
 import { POLL_MS_MAX } from "../background/polls.ts";
 import type { Play } from "../play.ts";
+import { collide } from "./collide.ts";
 import { failAt } from "./fail-at.ts";
 import { overtake } from "./overtake.ts";
 import { awaitsEarlierJob, replicaOfDelivery } from "./step-choices.ts";
 
 /** Returns false if a breakpoint was missed. Between steps, waits for the polls with an interval up to `pollMsMax`. */
 export async function takeSteps(play: Play, pollMsMax: number): Promise<boolean> {
-  const { target, learnt } = play.setting;
+  const { target, learnt, requests } = play.setting;
   const { steps, kind } = play.trial.plan;
   for (const [index, step] of steps.entries()) {
     if (index > 0) await target.waits.settle(learnt.quietMs, pollMsMax);
@@ -24,6 +25,8 @@ export async function takeSteps(play: Play, pollMsMax: number): Promise<boolean>
       delete play.end.agedMs;
     }
     if (step.do === "deliver" && step.members.length === 0) continue;
+    const collision = step.do === "deliver" && kind !== "clean" && requests.get(step.members.join())?.collision;
+    if (collision) await collide(play, collision);
     if (step.do === "deliver") await play.send(step.members, replicaOfDelivery(kind, index), step);
     else if (step.do === "overtake" ? !(await overtake(play, step)) : step.do !== "fail" || !(await failAt(play, step)))
       return false;

@@ -6,7 +6,16 @@ import { temporaryFiles } from "../../../dev/testing/temporary-files.ts";
 import { reportSchema } from "../../../report/report.ts";
 
 const SERVER = join(import.meta.dirname, "../../../dev/testing/odd-keys-server.js");
-const CORRECT = ["/hashes", "/only-uuids", "/overflows", "/refuses-repeats", "/folds-hex", "/validates-first"];
+const CORRECT = [
+  "/hashes",
+  "/hashes-to-long",
+  "/shards",
+  "/only-uuids",
+  "/overflows",
+  "/refuses-repeats",
+  "/folds-hex",
+  "/validates-first",
+];
 const BROKEN = {
   "/skips-long": "a repeat with a long key",
   "/claims-late": "a repeat with a long key",
@@ -16,6 +25,8 @@ const BROKEN = {
   "/strips": "a second request with a key that differs only in punctuation",
   "/folds-mixed": "a second request with a key that differs only in case",
   "/locks-by-suffix": "a second request with the first key and a suffix",
+  "/hashes-to-hex": "a second request with a key that has the same short hash",
+  "/hashes-to-int": "a second request with a key that has the same short hash",
   "/rounds": "a second request with a fraction in a number",
   "/joins": "a second request with a digit moved between two fields",
   "/keeps-claim": "a second request with a refused payload",

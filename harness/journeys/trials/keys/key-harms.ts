@@ -6,6 +6,9 @@ import { type Screened, withItsKey } from "./key-play.ts";
 import { screenOddKeys } from "./odd-keys.ts";
 import { screenFraction, screenJoinedFields, screenLongResponse } from "./odd-payloads.ts";
 import { screenRefusal } from "./refused-request.ts";
+import { screenShortHash } from "./short-hash.ts";
+
+const SCREENS = [screenOddKeys, screenShortHash, screenLongResponse, screenFraction, screenJoinedFields, screenRefusal];
 
 export const tryKeyHarms: Phase = async (route) => {
   if (route.run.ignoresRepeats) return;
@@ -26,8 +29,6 @@ async function screenAll(route: JourneyRoute): Promise<readonly Screened[]> {
   if (key === undefined || !hasOwnKey(route) || response.status >= 400) return [];
   const keyed = await withItsKey(route, key);
   const all: Screened[] = [];
-  if (keyed.work.places.length > 0)
-    for (const screen of [screenOddKeys, screenLongResponse, screenFraction, screenJoinedFields, screenRefusal])
-      all.push(...(await screen(keyed)));
+  if (keyed.work.places.length > 0) for (const screen of SCREENS) all.push(...(await screen(keyed)));
   return all;
 }

@@ -18,6 +18,9 @@ import { until } from "../../../service/until.ts";
 import { sequenceTrial } from "../../plans/route-plans.ts";
 import { POLL_MS_MAX } from "../../play/background/polls.ts";
 import type { Play } from "../../play/play.ts";
+import type { Rename } from "../../play/service/renaming.ts";
+import type { ChangedRow } from "../../play/state/checkpoint.ts";
+import { collide } from "../../play/steps/collide.ts";
 import { failAt } from "../../play/steps/fail-at.ts";
 import type { JourneyRequest } from "../../record/journey-requests.ts";
 import { copyOf } from "../experiments/requests/variants.ts";
@@ -166,6 +169,16 @@ export class KeyPlay {
   /** Whether the stores had changed at the end of the latest `sendAndLook`. */
   get hasStored(): boolean {
     return this.#play.end.changes.length > 0;
+  }
+
+  /** The rows that had changed at the end of the latest `sendAndLook`. */
+  get rows(): readonly ChangedRow[] {
+    return this.#play.rows;
+  }
+
+  async collide(toOtherHash: Rename): Promise<void> {
+    await collide(this.#play, toOtherHash);
+    await this.#play.look();
   }
 
   /** Sends a request, and reads whether it did its work. Use no other way to send in the same play. */

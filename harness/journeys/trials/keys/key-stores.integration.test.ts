@@ -43,6 +43,12 @@ test("a store of only the newest keys fails, or gets no tick if no trial fills i
   expect((await idemproof(["again"], { directory })).stdout).toContain("0 fixed, 2 failed again");
 });
 
+test("an empty balance does not hide that a key expires early", SLOW, async () => {
+  const { rows, stdout } = await run(["brief"], "expired-retention");
+  expect(rows.map(({ cells }) => cells?.find(({ situation }) => situation === "expiry")?.state)).toEqual(["undecided"]);
+  expect(stdout).toContain("keys last only 5 min");
+});
+
 test("a table of responses under a hash is a record of keys only if a retry needs its row", SLOW, async () => {
   const { rows, directory } = await run(["hashed", "receipts"], "retry-after-answer");
   expect(rows.map(({ result }) => result)).toEqual(["pass", "fail"]);

@@ -42,13 +42,16 @@ const LADDERS: readonly { form: Form; shapes: readonly Shape[]; twins: readonly 
 ];
 
 export async function screenOddKeys(route: KeyedRoute): Promise<readonly Screened[]> {
-  const { request, onceBy } = route.request;
-  // A field may also be the id of an object, or a number, and so has a format of its own.
-  const isFree = onceBy === "header" || (route.run.facts.isPlainKey === true && !/^\d+$/.test(route.key));
-  if (!isFree || withKey(request, route.key, null) === request) return [];
+  if (!takesAnyKey(route)) return [];
   const all: Screened[] = [];
   for (const ladder of LADDERS) all.push(...(await playWithKey(route, (play) => screenLadder(route, play, ladder))));
   return all;
+}
+
+/** A field may also be the id of an object, or a number, and so has a format of its own. */
+export function takesAnyKey({ request: { request, onceBy }, run, key }: KeyedRoute): boolean {
+  const isFree = onceBy === "header" || (run.facts.isPlainKey === true && !/^\d+$/.test(key));
+  return isFree && withKey(request, key, null) !== request;
 }
 
 async function screenLadder(
@@ -91,7 +94,7 @@ export function isUnprotected({ run: { facts } }: KeyedRoute, first: Done, retry
  * Whether the twin does no work, although an unrelated key does. After a refusal that key has the twin's shape, because
  * the service may forbid that shape.
  */
-async function isTakenForUsed(play: KeyPlay, twin: Shape): Promise<boolean> {
+export async function isTakenForUsed(play: KeyPlay, twin: Shape): Promise<boolean> {
   const { hasRun, reading } = await play.sendAndLook({ key: twin(play.key) });
   if (hasRun) return false;
   const unrelated = play.anotherKey();

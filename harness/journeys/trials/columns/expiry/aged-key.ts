@@ -2,7 +2,6 @@
  * Simulates an old idempotency key: moves its stored timestamps back, and wakes or awaits the service's cleanup job.
  */
 
-import { baseNameOf } from "../../../../model/run/writes.ts";
 import { until } from "../../../../service/until.ts";
 import { sequenceTrial } from "../../../plans/route-plans.ts";
 import { POLL_MS_MAX } from "../../../play/background/polls.ts";
@@ -12,6 +11,8 @@ import type { Checkpoint } from "../../../play/state/checkpoint.ts";
 import { requestOfJob } from "../../../record/jobs/job-run.ts";
 import { type JourneyRoute, join } from "../../journey-route.ts";
 import { deletesOldRows } from "./cleanup-in-code.ts";
+import { placesOfKey, tablesOfKey } from "./key-tables.ts";
+import { topUp, updatesAmount } from "./used-values.ts";
 
 /** How long to wait for the next run of the service's cleanup job, with and without `--quick`. */
 export const CLEANUP_MS_MAX = { quick: 16_000, whole: 65_000 };
@@ -49,6 +50,22 @@ export async function aged(route: JourneyRoute, from: Checkpoint, ms: number, wa
 }
 
 /**
+ * Like `aged`, for a key whose request has succeeded. If the service has forgotten the key, a used balance may refuse
+ * the retry, and so hide its second payment. That balance is topped up.
+ */
+export async function agedWithFunds(route: JourneyRoute, from: Checkpoint, ms: number, waitMs: number) {
+  const { name, target, plays, run } = route;
+  const old = await aged(route, from, ms, waitMs);
+  if (!updatesAmount(route)) return old;
+  const [retry] = await new Play(route, sequenceTrial("clean", [name]), old).send([name], 0);
+  await target.waits.settle(route.learnt.quietMs);
+  const restored = await target.state.restore(old, plays.restoring);
+  if (retry?.reading === "success" || retry?.status === run.facts.repeat?.status) return restored;
+  await topUp(route, restored);
+  return target.state.checkpoint();
+}
+
+/**
  * Runs the request and its job, and returns a new checkpoint.
  * The recorded checkpoint is not suitable, because real time has passed since its timestamps were written.
  */
@@ -67,7 +84,7 @@ export async function justCompleted({ name, baselines, plays, target, learnt }: 
 export async function agedAnew(route: JourneyRoute, ms: number): Promise<Checkpoint> {
   if (cleanupsOf(route).length === 0)
     await until(async () => (await sweepsOf(route)).length > 0, CLEANUP_MS_MAX.quick, AFTER_SWEEP_MS);
-  return aged(route, await justCompleted(route), ms, CLEANUP_MS_MAX.whole);
+  return agedWithFunds(route, await justCompleted(route), ms, CLEANUP_MS_MAX.whole);
 }
 
 /**
@@ -96,25 +113,4 @@ export function cleanupsOf(route: JourneyRoute): NonNullable<JourneyRoute["jobs"
 export function hasCleanupInSource(route: JourneyRoute): boolean {
   const texts = route.service.target.texts?.() ?? [];
   return tablesOfKey(route).some((table) => texts.some(({ text }) => deletesOldRows(text, table)));
-}
-
-/**
- * Lists the tables that hold the route's idempotency key. If no table has the key in plain text, it lists all tables
- * into which the request inserts, because any of them may hold a hash of the key.
- */
-export function tablesOfKey(route: JourneyRoute): readonly string[] {
-  const holders = (route.run.facts.evidence?.holdsKey ?? []).filter((place) => placesOfKey(route).includes(place));
-  return (holders.length > 0 ? holders : placesOfKey(route)).map(baseNameOf);
-}
-
-/**
- * Lists the tables that may hold the idempotency key or its lock: those in which the request inserts a row,
- * even temporarily.
- */
-function placesOfKey({ run: { facts }, baselines }: JourneyRoute): readonly string[] {
-  const { changes = [] } = baselines.trials[0]?.end ?? {};
-  return [
-    ...changes.flatMap(({ kind, place }) => (kind === "insert" ? place : [])),
-    ...(facts.evidence?.transient ?? []),
-  ];
 }

@@ -7,8 +7,9 @@ import { baseNameOf, isInRedis } from "../../../../model/run/writes.ts";
 import { type ChangedRow, changedRows } from "../../../play/state/checkpoint.ts";
 import { keyColumnsOf, storedFormsOf } from "../../../record/stored-evidence.ts";
 import type { JourneyRoute } from "../../journey-route.ts";
-import { cleanupsOf, sweepsOf, tablesOfKey } from "./aged-key.ts";
+import { cleanupsOf, sweepsOf } from "./aged-key.ts";
 import { deleteStatementsIn, deletesByCount } from "./cleanup-in-code.ts";
+import { tablesOfKey } from "./key-tables.ts";
 
 /** Matches the Redis commands that measure or trim a collection, also under the names that clients give them. */
 const SIZES_COLLECTION = /\b([lx]trim|[lhx]len|[sz]card|zpop(min|max)|zremrangebyrank)\b/i;

@@ -11,8 +11,9 @@ import { type Checkpoint, changedRows, holds, tablesIn } from "../../../play/sta
 import { storedFormsOf } from "../../../record/stored-evidence.ts";
 import { CLIENTS } from "../../experiments/requests/other-keys.ts";
 import { hasOwnKey, type JourneyRoute, type Phase } from "../../journey-route.ts";
-import { aged, CLEANUP_MS_MAX, justCompleted, tablesOfKey } from "./aged-key.ts";
+import { aged, CLEANUP_MS_MAX, justCompleted } from "./aged-key.ts";
 import { fillStore } from "./fill-store.ts";
+import { tablesOfKey } from "./key-tables.ts";
 import { whyNoOldKey } from "./retention-trials.ts";
 
 const FULL_STORE = { situation: "expiry", id: "a repeat after many other keys" } as const;

@@ -14,7 +14,7 @@ import { type Bounds, LONGEST_MS, narrowed } from "../../experiments/life/usual-
 import type { JourneyRoute, Phase } from "../../journey-route.ts";
 import { noteUnplayed, type Unplayed } from "../../keys/unplayed.ts";
 import { whyNoKey } from "../payload/without-key.ts";
-import { aged, CLEANUP_MS_MAX, cleanupsOf, hasCleanupInSource, justCompleted, sweepsOf } from "./aged-key.ts";
+import { agedWithFunds, CLEANUP_MS_MAX, cleanupsOf, hasCleanupInSource, justCompleted, sweepsOf } from "./aged-key.ts";
 import { SLOW_CLEANUP, unplayedCleanup } from "./cleanup.ts";
 import { failsBesideCleanup } from "./cleanup-trials.ts";
 import { hasCountedCleanup } from "./counted-cleanup.ts";
@@ -105,7 +105,7 @@ async function measured(route: JourneyRoute, waitMs: number, likely: Bounds | un
 /** Whether a retry duplicates an effect of the first request when the idempotency key is `ms` old. */
 async function runsAgainAfter(route: JourneyRoute, ms: number, waitMs: number): Promise<boolean> {
   const { run, request, name, target, plays, baselines, learnt } = route;
-  const base = await aged(route, ms < LONGEST_MS ? await justCompleted(route) : request.after, ms, waitMs);
+  const base = await agedWithFunds(route, ms < LONGEST_MS ? await justCompleted(route) : request.after, ms, waitMs);
   const play = new Play(route, sequenceTrial("repeat", [name], { expects: [[]] }), base);
   target.gate.reset();
   await play.send([name], 0);
@@ -130,11 +130,11 @@ async function runsAgainAfter(route: JourneyRoute, ms: number, waitMs: number): 
 async function lateKey(route: JourneyRoute, retentionMs: number, waitMs: number) {
   const { request, run } = route;
   if (run.facts.keyLife?.forgotten === undefined)
-    return { agedMs: retentionMs, checkpoint: await aged(route, request.after, retentionMs, 0) };
+    return { agedMs: retentionMs, checkpoint: await agedWithFunds(route, request.after, retentionMs, 0) };
   const leftMs = Math.floor(PROMISED_SHARE * retentionMs) - MARGIN_MS.promised;
   for (let agedMs = leftMs; agedMs > 0; ) {
     const from = Date.now();
-    const checkpoint = await aged(route, await justCompleted(route), agedMs, waitMs);
+    const checkpoint = await agedWithFunds(route, await justCompleted(route), agedMs, waitMs);
     const tookMs = Date.now() - from;
     if (agedMs + tookMs < retentionMs - MARGIN_MS.promised / 2) return { agedMs, checkpoint };
     agedMs -= tookMs;
