@@ -20,7 +20,6 @@ const VERDICTS: Choice = {
   "journeys/play/service/service-clock.integration": ALL,
   "journeys/record/late-writes.integration": ["a write after the pause"],
   "journeys/races.integration": ["races fail", "races pass"],
-  "journeys/trials/experiments/bounds/bounds.integration": ALL,
   "journeys/trials/experiments/identity/identity.integration": ["under any name", "the repaired routes"],
   "operations/run/remote/hosted.integration": ["proves a", "a correct sandbox", "a hidden race"],
   "dev/testing/simulated-server.integration": ALL,
