@@ -9,6 +9,8 @@
  * - `/brief` spends that balance too, and forgets a key after five minutes.
  * - `/leaves` frees its key if the client has disconnected.
  * - `/cached` answers retries from a list of responses in Redis. `/announces` fills such a list, but never reads it.
+ * - `/packed` is like `/cached`, but encodes its list.
+ * - `/pooled` keeps all its keys in one Redis hash, which expires a day after the first. `/renews` extends that each time.
  * - `/objects` stores each payment in Redis under its id, and answers retries from there.
  * - `/receipts` also hashes its keys. Each retry writes another receipt, which has the response and a random token.
  * - `/signups` ignores its key, and has a unique name. `/members` has that too, but replays under a hash of its key and
@@ -36,6 +38,9 @@ const TABLES: Readonly<Record<string, string>> = {
   leaves: "iota",
   objects: "rho",
   cached: "zeta",
+  packed: "mu",
+  pooled: "nu",
+  renews: "xi",
   announces: "epsilon",
   receipts: "omega",
   signups: "sigma",
@@ -104,14 +109,25 @@ async function storedObject(body: string): Promise<string> {
   return (await redis?.set(`payment:${JSON.parse(body).id}`, body, { NX: true, GET: true })) ?? body;
 }
 
+async function payInHash(route: string, key: string): Promise<string | null | undefined> {
+  const id = randomUUID();
+  if (await redis?.hSetNX(route, key, JSON.stringify({ id }))) {
+    await redis?.expire(route, 86_400, route === "pooled" ? "NX" : undefined);
+    await pool.query("insert into payments values ($1, 4999)", [id]);
+  }
+  return redis?.hGet(route, key);
+}
+
 createServer(async (request, response) => {
   const [route, key] = [request.url?.slice(1) ?? "", String(request.headers["idempotency-key"] ?? "")];
   response.setHeader("content-type", "application/json");
   if (request.method === "GET" || !key || !TABLES[route])
     return response.writeHead(route === "health" ? 200 : 404).end("{}");
   const mark = createHash("md5").update(key).digest("hex");
-  const latest = route === "cached" ? await redis?.lRange(route, 0, -1).catch(() => []) : [];
-  const cached = latest?.find((one) => one.startsWith(mark));
+  if (route === "pooled" || route === "renews") return response.writeHead(201).end(await payInHash(route, key));
+  const encoding = route === "packed" ? "base64" : "utf8";
+  const latest = route === "cached" || route === "packed" ? await redis?.lRange(route, 0, -1).catch(() => []) : [];
+  const cached = latest?.map((one) => Buffer.from(one, encoding).toString()).find((one) => one.startsWith(mark));
   if (cached) return response.writeHead(201).end(cached.slice(mark.length));
   const db = await pool.connect();
   try {
@@ -120,7 +136,8 @@ createServer(async (request, response) => {
     const body = await (hasNames ? register(db, route, key, await text(request)) : pay(db, route, key));
     await db.query(body ? "commit" : "rollback");
     if (route === "leaves" && request.socket.destroyed) await db.query("delete from iota where name = $1", [key]);
-    if (route !== "objects") await redis?.lPush(route, mark + body).catch(console.error);
+    if (route !== "objects")
+      await redis?.lPush(route, Buffer.from(mark + body).toString(encoding)).catch(console.error);
     const object = route === "objects" && body ? await storedObject(body) : body;
     db.release();
     if (!body && PREPAID.includes(route)) return response.writeHead(402).end('{"error":"the balance is too low"}');

@@ -20,6 +20,7 @@ const NAMES: Readonly<Record<string, (key: string) => string | undefined>> = {
   "/skips-long": (key) => (key.length > 128 ? undefined : key),
   "/skips-short": (key) => (key.length < 16 ? undefined : key),
   "/cuts": (key) => key.slice(0, 64),
+  "/keeps-end": (key) => key.slice(-36),
   "/strips": (key) => key.replace(/[^\w:-]/g, "_"),
   "/folds-hex": (key) => key.toLowerCase(),
   "/folds-mixed": (key) => key.toLowerCase(),
@@ -72,6 +73,8 @@ function replyToUsedKey(url: string, stored: { payload: string; reply: Reply | n
     return stored.reply;
   const joined = (text: string): string => Object.values(JSON.parse(text)).join("");
   if (url === "/joins" && stored.reply && joined(stored.payload) === joined(payload)) return stored.reply;
+  const sorted = (text: string): string => String(Object.values(JSON.parse(text)).sort());
+  if (url === "/sorts" && stored.reply && sorted(stored.payload) === sorted(payload)) return stored.reply;
   if (stored.payload !== payload) return [422, { error: "another payload" }];
   return stored.reply ?? [409, { error: "in progress" }];
 }

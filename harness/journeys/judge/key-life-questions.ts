@@ -9,7 +9,8 @@ import type { Question } from "../../model/run/footprint.ts";
 import type { RouteGroup } from "../../model/run/route-group.ts";
 
 export function keyLifeQuestions(groups: readonly RouteGroup[]): readonly Question[] {
-  const keptMsOf = ({ facts }: RouteGroup): number => facts.keyLife?.forgotten?.keptMs ?? DAY_MS;
+  const keptMsOf = ({ facts: { keyLife } }: RouteGroup): number =>
+    keyLife?.forgotten?.together ? 0 : (keyLife?.forgotten?.keptMs ?? DAY_MS);
   const all = groups.toSorted((one, other) => keptMsOf(one) - keptMsOf(other)).flatMap(questionsOf);
   return firstOfEach(all, ({ choices }) => choices[0]?.line);
 }
@@ -18,16 +19,19 @@ function questionsOf({ facts: { route, journey, keyLife = {} } }: RouteGroup): r
   const { forgotten, retriedDecline, deadJob } = keyLife;
   const choice = (when: string, setting: string) => ({ when, line: `journeys.${journey}.${setting}` });
   const questions: Question[] = [];
-  if (forgotten?.isAsked)
+  if (forgotten?.isAsked) {
+    const { together, keptMs, withinMs } = forgotten;
+    const when = together ? `even a new key ${together}` : `its key within ${spanText(withinMs)}`;
     questions.push({
       name: "the retention of keys",
       harms: ["twice"],
-      message: `${route} forgets its key within ${spanText(forgotten.withinMs)}, and a repeat then runs again. How late may a client retry?`,
+      message: `${route} forgets ${when}, and a repeat then runs again. How late may a client retry?`,
       choices: [
         choice("if later than that, to fail the run (a day is an example)", `retentionMs: ${DAY_MS}`),
-        choice("if never that late", `retentionMs: ${forgotten.keptMs}`),
+        choice("if never that late", `retentionMs: ${together ? 0 : keptMs}`),
       ],
     });
+  }
   if (retriedDecline !== undefined)
     questions.push({
       name: "a retry after a decline",

@@ -87,9 +87,12 @@ function isHiddenRecord(row: ChangedRow, request: JourneyRequest): boolean {
 
 /** Whether the row holds the whole response, under a name that has no id of that response. */
 export function copiesResponse(row: ChangedRow, name: string, request: JourneyRequest): boolean {
-  const fields = bodyFields(request.response.body.text, "");
-  const values = [...fields.keys()].flatMap((pointer) => fieldText(fields, pointer) || []);
-  return storesResponseOf(request, row) && !values.some((value) => contains(name, value));
+  return storesResponseOf(request, row) && !isNamedByResponse(name, request);
+}
+
+export function isNamedByResponse(name: string, { response }: JourneyRequest): boolean {
+  const fields = bodyFields(response.body.text, "");
+  return [...fields.keys()].flatMap((pointer) => fieldText(fields, pointer) || []).some((one) => contains(name, one));
 }
 
 /** The long hash that identifies the row, if it has one. */
@@ -129,7 +132,7 @@ function storesResponse({ after = {} }: ChangedRow, body: string): boolean {
 }
 
 /**
- * Whether the row holds only the idempotency key, timestamps, hashes, and a numeric id.
+ * Whether the row holds only the idempotency key, its scope in the primary key, timestamps, hashes, and a numeric id.
  * A Redis key may also have a short value.
  */
 function isBare(row: ChangedRow, request: JourneyRequest): boolean {
@@ -138,7 +141,8 @@ function isBare(row: ChangedRow, request: JourneyRequest): boolean {
   return Object.entries(after).every(([column, value]) => {
     const isId = table.key.join() === column && isNumeric(value);
     const isMark = column === "value" && Boolean(after["expires"]) && /^\w{0,12}$/.test(value ?? "");
-    const namesRow = own.includes(column) || isId || isMark;
+    const isScope = table.key.includes(column) && own.some((one) => table.key.includes(one));
+    const namesRow = own.includes(column) || isId || isMark || isScope;
     const saysNothing = value === null || WHOLE_TIME.test(value) || HASH.test(value);
     return namesRow || saysNothing;
   });

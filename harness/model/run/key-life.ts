@@ -9,7 +9,13 @@ export interface KeyLife {
    * The service still knew the key after `keptMs`, and had forgotten it after `withinMs`. `isAsked` means that this is
    * early and no setting allows it, so the report asks the user.
    */
-  readonly forgotten?: { readonly keptMs: number; readonly withinMs: number; readonly isAsked: boolean };
+  readonly forgotten?: {
+    readonly keptMs: number;
+    readonly withinMs: number;
+    readonly isAsked: boolean;
+    /** When keys of different ages expire together, such as `at midnight`. A late key then lasts only seconds. */
+    readonly together?: string;
+  };
   /**
    * A declined provider call that the service repeated with a new idempotency key on a retry. Set only if the target
    * file does not say whether that is allowed.

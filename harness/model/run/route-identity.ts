@@ -45,6 +45,7 @@ export const FORMS = {
   afterRefusal: "that follows a refused payload",
   // The trial of two similar keys also sends one of the two odd keys, so those come last.
   otherEnd: "with a key that differs only at its end",
+  otherStart: "with a key that differs only at its start",
   otherMark: "with a key that differs only in punctuation",
   otherCase: "with a key that differs only in case",
   suffix: "with the first key and a suffix",
@@ -54,6 +55,7 @@ export const FORMS = {
   longText: "with a long text",
   fraction: "with a fraction in a number",
   movedDigit: "with a digit moved between two fields",
+  swapped: "with the values of two fields swapped",
   refused: "with a refused payload",
 } as const;
 

@@ -92,7 +92,7 @@ export const journey = z.strictObject({
     .min(0)
     .optional()
     .describe(
-      "How long the service must remember a key. Default: `contract.retentionMs`. If neither is set and the service forgets a key within ten minutes, the run asks",
+      "How long the service must remember a key. Default: `contract.retentionMs`. If neither is set and the service may forget a key within ten minutes, the run asks",
     ),
   afterDecline: z
     .enum(["stored", "released"])

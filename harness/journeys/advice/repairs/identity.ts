@@ -60,6 +60,7 @@ const REPAIRS = {
     fact: "A repeat with an ordinary key is safe. The service also accepts a short key, or one with other characters.",
   },
   otherEnd: { ...WHOLE_KEYS, fact: OF_TWIN },
+  otherStart: { ...WHOLE_KEYS, fact: OF_TWIN },
   otherMark: { ...WHOLE_KEYS, fact: OF_TWIN },
   otherCase: {
     id: "case-sensitive-keys",
@@ -96,6 +97,12 @@ const REPAIRS = {
     title: "keep the fields of a fingerprint apart",
     text: "Hash the JSON of the fields, and not their joined texts.",
     fact: "Two payloads whose fields join to the same text count as one. A change of one field alone gets no replay.",
+  },
+  swapped: {
+    id: "separate-fields",
+    title: "keep each value of a fingerprint with its field",
+    text: "Hash the JSON of the fields. Sort it by their names, and not by their values.",
+    fact: "Two payloads with the same values in other fields count as one. A change of one field alone gets no replay.",
   },
   refused: {
     id: "end-claim-on-error",

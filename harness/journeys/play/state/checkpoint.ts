@@ -68,6 +68,11 @@ export function withoutRow(checkpoint: Checkpoint, name: RowName): Checkpoint {
   return withRow(checkpoint, name, () => undefined);
 }
 
+/** A restore of Redis deletes a key only if it has expired. */
+export function withoutRedisKeys(checkpoint: Checkpoint, rows: readonly RowName[]): Checkpoint {
+  return rows.reduce((state, row) => withCells(state, row, { expires: "2001-01-01T00:00:00.000Z" }), checkpoint);
+}
+
 function withRow(checkpoint: Checkpoint, { place, id }: RowName, edit: (row: Row) => Row | undefined): Checkpoint {
   const states = checkpoint.states.map((state) => {
     const table = state.tables.get(place);

@@ -22,6 +22,8 @@ const BROKEN = {
   "/skips-short": "a repeat with an unusual key",
   "/drops-long-reply": "a repeat with a long text",
   "/cuts": "a second request with a key that differs only at its end",
+  "/keeps-end": "a second request with a key that differs only at its start",
+  "/sorts": "a second request with the values of two fields swapped",
   "/strips": "a second request with a key that differs only in punctuation",
   "/folds-mixed": "a second request with a key that differs only in case",
   "/locks-by-suffix": "a second request with the first key and a suffix",
@@ -39,7 +41,8 @@ test("without a contract, an odd key or a refused request fails a route only if 
   const steps = [...CORRECT, ...Object.keys(BROKEN)].map((path, index) => {
     const uuid = `37e6f344-1667-44cd-b527-6d43a0f0c1${index + 10}`;
     const key = path === "/folds-mixed" ? "q83vEjRWeJCrze8SNFZ4kA" : uuid;
-    return { request: { path, headers: { "idempotency-key": key }, body: { item: "book", amount: 1999 } } };
+    const body = { item: "book", amount: 1999, ...(path === "/sorts" && { gift: "pen" }) };
+    return { request: { path, headers: { "idempotency-key": key }, body } };
   });
   const env = { PORT: "${port}", DATABASE_URL: "${postgres}" };
   const start = { command: `exec "${process.execPath}" "${SERVER}"`, env, ready: "GET /" };

@@ -4,11 +4,19 @@ import { tryAll } from "../columns/try-plans.ts";
 import { hasOwnKey, type JourneyRoute, type Phase } from "../journey-route.ts";
 import { type Screened, withItsKey } from "./key-play.ts";
 import { screenOddKeys } from "./odd-keys.ts";
-import { screenFraction, screenJoinedFields, screenLongResponse } from "./odd-payloads.ts";
+import { screenFraction, screenJoinedFields, screenLongResponse, screenSwappedFields } from "./odd-payloads.ts";
 import { screenRefusal } from "./refused-request.ts";
 import { screenShortHash } from "./short-hash.ts";
 
-const SCREENS = [screenOddKeys, screenShortHash, screenLongResponse, screenFraction, screenJoinedFields, screenRefusal];
+const SCREENS = [
+  screenOddKeys,
+  screenShortHash,
+  screenLongResponse,
+  screenFraction,
+  screenJoinedFields,
+  screenSwappedFields,
+  screenRefusal,
+];
 
 export const tryKeyHarms: Phase = async (route) => {
   if (route.run.ignoresRepeats) return;

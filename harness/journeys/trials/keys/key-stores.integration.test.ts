@@ -49,6 +49,13 @@ test("an empty balance does not hide that a key expires early", SLOW, async () =
   expect(stdout).toContain("keys last only 5 min");
 });
 
+test("keys that expire together raise a question", { ...SLOW, tags: "redis" }, async () => {
+  const { rows, stdout } = await run(["pooled", "renews"], "expired-retention", { REDIS_URL: "${redis}" });
+  const states = rows.map(({ cells }) => cells?.find(({ situation }) => situation === "expiry")?.state);
+  expect(states).toEqual(["undecided", "pass"]);
+  expect(stdout).toContain("POST /pooled forgets even a new key when the oldest one ends");
+});
+
 test("a table of responses under a hash is a record of keys only if a retry needs its row", SLOW, async () => {
   const { rows, directory } = await run(["hashed", "receipts"], "retry-after-answer");
   expect(rows.map(({ result }) => result)).toEqual(["pass", "fail"]);
@@ -76,9 +83,9 @@ test("a key that commits with its work must outlast a disconnect", SLOW, async (
 });
 
 test("a list of responses is a record of keys only if retries read it", { ...SLOW, tags: "redis" }, async () => {
-  const routes = ["cached", "announces", "objects"];
+  const routes = ["cached", "announces", "objects", "packed"];
   const { rows, directory } = await run(routes, "duplicates-at-once", { REDIS_URL: "${redis}" });
-  expect(rows.map(({ result }) => result)).toEqual(["pass", "fail", "pass"]);
+  expect(rows.map(({ result }) => result)).toEqual(["pass", "fail", "pass", "pass"]);
   const history = await readFile(join(directory, "reports/latest/history.ndjson"), "utf8");
-  expect(history.match(/(?<="replayed":)\[.*?\]/g)).toEqual(['["redis:cached"]']);
+  expect(history.match(/(?<="replayed":)\[.*?\]/g)?.toSorted()).toEqual(['["redis:cached"]', '["redis:packed"]']);
 });

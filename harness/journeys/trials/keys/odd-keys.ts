@@ -28,7 +28,14 @@ const UNUSUAL: readonly Shape[] = [(key: string) => `k${key.slice(-SHORT_CHARACT
 );
 
 const LADDERS: readonly { form: Form; shapes: readonly Shape[]; twins: readonly (readonly [Form, Shape])[] }[] = [
-  { form: "longKey", shapes: LONG, twins: [["otherEnd", (key) => `${key.slice(0, -1)}2`]] },
+  {
+    form: "longKey",
+    shapes: LONG,
+    twins: [
+      ["otherEnd", (key) => `${key.slice(0, -1)}2`],
+      ["otherStart", (key) => (key.startsWith("1") ? "2" : "1") + key.slice(1)],
+    ],
+  },
   {
     form: "unusualKey",
     shapes: UNUSUAL,

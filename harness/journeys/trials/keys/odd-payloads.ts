@@ -1,9 +1,10 @@
-/** Looks for what the record of a key may lose of a payload: a long text, a fraction, or the border between fields. */
+/** Looks for what the record of a key may lose of a payload: a long text, a fraction, or the place of a value. */
 
-import type { BodyField } from "../../../http/actions/request/body-fields.ts";
+import { type BodyField, bodyFieldsOf } from "../../../http/actions/request/body-fields.ts";
 import { FORMS } from "../../../model/run/route-identity.ts";
 import { variedValue } from "../../../model/target/payload-variation.ts";
 import { sequenceTrial } from "../../plans/route-plans.ts";
+import type { FixedRequest } from "../../play/route-requests.ts";
 import { effectAlone } from "../experiments/requests/lone-effect.ts";
 import { copyOf } from "../experiments/requests/variants.ts";
 import { join } from "../journey-route.ts";
@@ -13,6 +14,7 @@ import { isUnprotected, repeatOf } from "./odd-keys.ts";
 
 /** A fingerprint joins all its fields in the same way, so a few of them show that way. */
 const JOINED_FIELDS_MAX = 4;
+const SWAPPED_FIELDS_MAX = 6;
 
 /** A response that repeats a long text may not fit into the record of its key. */
 export async function screenLongResponse(route: KeyedRoute): Promise<readonly Screened[]> {
@@ -76,4 +78,39 @@ export async function screenJoinedFields(route: KeyedRoute): Promise<readonly Sc
     }
     return all;
   });
+}
+
+/** A fingerprint may ignore which field has which value, and so take a transfer for the opposite one. */
+export async function screenSwappedFields(route: KeyedRoute): Promise<readonly Screened[]> {
+  const fields = fieldsOf(route).slice(0, SWAPPED_FIELDS_MAX);
+  const pairs = fields.flatMap((one, at) =>
+    fields
+      .slice(at + 1)
+      .filter(({ value }) => typeof value === typeof one.value && value !== one.value)
+      .map((other) => [one, other] as const),
+  );
+  if (pairs.length === 0 || route.contract !== undefined || route.request.measuredKey) return [];
+  const screened = await playWithKey(route, async (play) => {
+    const [first, all] = [await play.send(), [] as (readonly [FixedRequest, boolean])[]];
+    for (const [one, other] of pairs) {
+      const half = one.set(other.value);
+      const request =
+        bodyFieldsOf(half)
+          .find(({ name }) => name === other.name)
+          ?.set(one.value) ?? half;
+      const isMissed =
+        isReplay(await play.send({ request }), first) && !isReplay(await play.send({ request: half }), first);
+      all.push([copyOf(route.request, `in ${one.name} and ${other.name}, ${FORMS.swapped}`, request), isMissed]);
+    }
+    return all;
+  });
+  const all: Screened[] = [];
+  for (const [other, isMissed] of screened) {
+    const plan = () => {
+      const sent = [route.name, join(route, other)];
+      return sequenceTrial("variation", sent, { expects: [[route.name], sent] });
+    };
+    all.push({ isSuspect: isMissed && (await effectAlone(route, other)) === "other", plan });
+  }
+  return all;
 }

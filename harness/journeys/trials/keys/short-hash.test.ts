@@ -1,7 +1,7 @@
 import { createHash } from "node:crypto";
 import fc from "fast-check";
 import { expect, test } from "vitest";
-import { shortHashes, wordsIn } from "./short-hash.ts";
+import { renamingWords, shortHashes, wordsIn } from "./short-hash.ts";
 
 const digest = (key: string) => createHash("sha512").update(key).digest();
 const table = { rows: new Map(), key: ["name"] };
@@ -20,18 +20,13 @@ test.each<[string, (key: string) => string]>([
   ["bytes", (key) => `\\x${digest(key).toString("hex", 0, 4)}`],
   ["a signed number", (key) => String(digest(key).readInt32BE())],
   ["base 36", (key) => digest(key).readUInt32BE().toString(36)],
+  ["a shard and a slot", (key) => `${digest(key)[0]}:${digest(key).readUIntBE(1, 3)}`],
   ["a number beside the key", (key) => `${digest(key).readUInt32BE()} ${key}`],
   ["a number in JSON, twice", (key) => JSON.stringify(Array(2).fill(digest(key).readUInt32BE()))],
 ])("finds a hash of 32 bits as %s", (_, store) => {
   fc.assert(
     fc.property(KEYS, (keys) => {
-      const [[own, other] = ["", ""], ...more] = found(store, keys);
-      expect([own === other, store(keys[0]).includes(own), store(keys[1]).includes(other), more]).toEqual([
-        false,
-        true,
-        true,
-        [],
-      ]);
+      expect(renamingWords(found(store, keys))(store(keys[0])).replace(...keys)).toBe(store(keys[1]));
     }),
     SEEDED,
   );

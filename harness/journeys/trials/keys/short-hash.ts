@@ -7,7 +7,7 @@ import { randomUUID } from "node:crypto";
 import { grouped } from "../../../core/grouped.ts";
 import { FORMS } from "../../../model/run/route-identity.ts";
 import { sequenceTrial } from "../../plans/route-plans.ts";
-import { renaming } from "../../play/service/renaming.ts";
+import { type Rename, renaming } from "../../play/service/renaming.ts";
 import type { ChangedRow } from "../../play/state/checkpoint.ts";
 import { storedFormsOf } from "../../record/stored-evidence.ts";
 import { copyOf } from "../experiments/requests/variants.ts";
@@ -18,8 +18,8 @@ import { isTakenForUsed, takesAnyKey } from "./odd-keys.ts";
 
 /** Below this size, a million keys probably have a collision. */
 const SAFE_BITS = 40;
-/** A shorter word may be equal in two plays by chance. */
-const WORD_CHARACTERS_MIN = 4;
+/** PostgreSQL puts `\x` before bytes. */
+const WORD = /\\x|-?[a-z\d]+/gi;
 
 /** The words and numbers that a request has stored, in order, by table and column. */
 type Words = ReadonlyMap<string, readonly string[]>;
@@ -36,8 +36,9 @@ export async function screenShortHash(route: KeyedRoute): Promise<readonly Scree
   const toTwin = await playWithKey(route, async (play) => {
     const pairs = shortHashes([first, await stored(play, key)], ofTwin);
     if (pairs.length === 0) return undefined;
-    await play.collide(renaming(pairs));
-    return (await isTakenForUsed(play, (one) => (one === play.key ? twin : one))) ? renaming(pairs) : undefined;
+    const rename = renamingWords(pairs);
+    await play.collide(rename);
+    return (await isTakenForUsed(play, (one) => (one === play.key ? twin : one))) ? rename : undefined;
   });
   const plan = () => {
     const { request } = route;
@@ -52,14 +53,20 @@ export async function screenShortHash(route: KeyedRoute): Promise<readonly Scree
   return [{ isSuspect: toTwin !== undefined, plan }];
 }
 
+/** Replaces only whole words, because a part of a hash may be as short as one digit. */
+export function renamingWords(pairs: readonly Pair[]): Rename {
+  const names = new Map(pairs);
+  return (text) => text.replace(WORD, (word) => names.get(word) ?? word);
+}
+
 /** Leaves out the key itself, and its usual long hashes. */
 export function wordsIn(rows: readonly ChangedRow[], key: string): Words {
-  const withoutKey = renaming(["\\x", ...storedFormsOf(key)].map((form) => [form, " "]));
+  const withoutKey = renaming(storedFormsOf(key).map((form) => [form, " "]));
   const words = rows
     .filter(({ table }) => !table.dependency)
     .flatMap(({ place, after = {} }) =>
       Object.entries(after).flatMap(([column, value]) =>
-        (withoutKey(value ?? "").match(/-?[a-z\d]+/gi) ?? []).map((word) => ({ site: `${place}.${column}`, word })),
+        (withoutKey(value ?? "").match(WORD) ?? []).map((word) => ({ site: `${place}.${column}`, word })),
       ),
     );
   return new Map([...grouped(words, ({ site }) => site)].map(([site, all]) => [site, all.map(({ word }) => word)]));
@@ -71,7 +78,7 @@ export function shortHashes([first, second]: readonly [Words, Words], other: Wor
     words.flatMap((word, at): readonly Pair[] => {
       const [again, theirs = ""] = [second.get(site)?.[at], other.get(site)?.[at]];
       const isOfKey = word === again && word !== theirs && words.length === other.get(site)?.length;
-      return isOfKey && word.length >= WORD_CHARACTERS_MIN ? [[word, theirs]] : [];
+      return isOfKey ? [[word, theirs]] : [];
     }),
   );
   const short = [...new Map(pairs)].filter((pair) => bitsOf(pair) < SAFE_BITS);

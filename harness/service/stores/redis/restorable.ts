@@ -162,8 +162,7 @@ class RestorableKeys implements RestorableStore {
  */
 function expiryOf({ part, expiresMs }: SavedKey, edited: ReadonlyMap<Row, Row>, savedMs: number): number {
   const row = part?.rows[0];
-  if (expiresMs < 0) return expiresMs;
-  if (row === undefined) return expiresMs + Date.now() - savedMs;
+  if (row === undefined) return expiresMs < 0 ? expiresMs : expiresMs + Date.now() - savedMs;
   const text = edited.get(row)?.["expires"];
   return text ? Date.parse(text) : expiresMs;
 }

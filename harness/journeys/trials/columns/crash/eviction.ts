@@ -6,13 +6,12 @@
 
 import { isInRedis } from "../../../../model/run/writes.ts";
 import { sequenceTrial } from "../../../plans/route-plans.ts";
-import { type ChangedRow, type Checkpoint, changedRows, withCells } from "../../../play/state/checkpoint.ts";
+import { type ChangedRow, type Checkpoint, changedRows, withoutRedisKeys } from "../../../play/state/checkpoint.ts";
 import { keyColumnsOf } from "../../../record/stored-evidence.ts";
 import type { JourneyRoute, Phase } from "../../journey-route.ts";
 import { AFTER_FAILURE } from "../common-gaps.ts";
 
 const EVICTION = { situation: "crash", id: "an eviction from Redis" } as const;
-const EXPIRED = { expires: "2001-01-01T00:00:00.000Z" };
 const ONLY_IN_REDIS = "no key was evicted from Redis, which alone has its record. Production needs `noeviction`";
 
 export const tryEviction: Phase = async (route) => {
@@ -46,8 +45,7 @@ function evictableRowsOf({ request }: JourneyRoute): readonly ChangedRow[] {
 }
 
 export async function afterEviction(route: JourneyRoute): Promise<Checkpoint> {
-  const expired = evictableRowsOf(route).reduce((state, row) => withCells(state, row, EXPIRED), route.request.after);
-  return route.target.state.restore(expired);
+  return route.target.state.restore(withoutRedisKeys(route.request.after, evictableRowsOf(route)));
 }
 
 /** A log may hold the key too, so only a record under a unique constraint counts. */

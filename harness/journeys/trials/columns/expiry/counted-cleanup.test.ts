@@ -9,6 +9,8 @@ test.each([
   ['select count(*) as total from "keys" where "userId" = $1', true],
   ["select id from keys order by id desc limit ? offset ?", true],
   ["delete from keys where id <= $1", true],
+  ["insert into keys (id, token) values (nextval(?), $1) on conflict (id) do update set token = $1", true],
+  ["insert into keys (token) values ($1) on conflict (token) do update set token = excluded.token", false],
   ["select count(*) from keys where token = $1", false],
   ["select id from keys where keys.token in ($1) limit $2 offset $3", false],
   ["delete from keys where created < $1", false],

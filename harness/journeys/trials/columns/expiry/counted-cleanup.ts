@@ -46,18 +46,21 @@ export async function hasCountedCleanup(route: JourneyRoute): Promise<boolean> {
   );
 }
 
-/** Whether a statement counts or skips the rows of other keys, or deletes the rows before some position. */
+/** Whether a statement counts or skips the rows of other keys, or deletes or overwrites rows by their position. */
 export function ranksKeys(statement: string, { table, cells, keyColumns }: KeyRow): boolean {
   const sql = statement.replaceAll(/["`]/g, "");
   const columnsBefore = (operator: RegExp): readonly string[] =>
     [...sql.matchAll(operator)].map(([, column = ""]) => column.toLowerCase());
   const isAmong = (columns: readonly string[], column: string): boolean => columns.includes(column.toLowerCase());
   if (!sql.split(/\W+/).includes(table)) return false;
+  const hasPosition = (columns: readonly string[]): boolean =>
+    Object.entries(cells).some(([column, value]) => isAmong(columns, column) && POSITION.test(value ?? ""));
   const equal = columnsBefore(/(\w+) ?(?:=|in ?\()/g);
+  const slot = columnsBefore(/on conflict ?\( ?(\w+) ?\) do update/g);
+  if (hasPosition(slot) && keyColumns.some((one) => isAmong(equal, one))) return true;
   if (keyColumns.length > 0 ? keyColumns.some((one) => isAmong(equal, one)) : equal.length > 0) return false;
   if (/\bcount ?\(|\boffset\b/.test(sql)) return true;
-  const bounded = /\bdelete\b/.test(sql) ? columnsBefore(/(\w+) ?<(?!>)/g) : [];
-  return Object.entries(cells).some(([column, value]) => isAmong(bounded, column) && POSITION.test(value ?? ""));
+  return /\bdelete\b/.test(sql) && hasPosition(columnsBefore(/(\w+) ?<(?!>)/g));
 }
 
 /** Whether the idempotency key is inside a Redis value that other keys share, such as a list. */

@@ -9,6 +9,7 @@ import { sequenceTrial } from "../../../plans/route-plans.ts";
 import { POLL_MS_MAX } from "../../../play/background/polls.ts";
 import { AGES_MS } from "../../../play/ending/ending.ts";
 import { Play } from "../../../play/play.ts";
+import type { Checkpoint } from "../../../play/state/checkpoint.ts";
 import { noteCheck, noteLife, noteQuestion, promisesOf, settingsOf } from "../../experiments/life/key-life.ts";
 import { type Bounds, LONGEST_MS, narrowed } from "../../experiments/life/usual-times.ts";
 import type { JourneyRoute, Phase } from "../../journey-route.ts";
@@ -18,6 +19,7 @@ import { agedWithFunds, CLEANUP_MS_MAX, cleanupsOf, hasCleanupInSource, justComp
 import { SLOW_CLEANUP, unplayedCleanup } from "./cleanup.ts";
 import { failsBesideCleanup } from "./cleanup-trials.ts";
 import { hasCountedCleanup } from "./counted-cleanup.ts";
+import { sharedEndOf } from "./shared-end.ts";
 
 /** Margins around the expiry of a key. Stores count whole seconds, and a busy machine needs a few more to send the retry. */
 const MARGIN_MS = { measured: 1_000, promised: 4_000 };
@@ -33,6 +35,8 @@ const PROMISED_SHARE = 0.98;
 const SLOW_PLAY_MS = 6_000;
 
 const OLD_KEY = "a repeat with an old key";
+const LATE_KEY = "a repeat with a key that came late";
+const OWN_EXPIRY = "give each key its own expiry, so that a late one lasts as long as you promise";
 const UNKNOWN_KEY = "no experiment showed by which value the service knows a repeat";
 const NO_KEY = impossible("no-key-to-expire", "the request has no key");
 
@@ -64,11 +68,24 @@ export const tryRetention: Phase = async (route, { isQuick }, routes) => {
   });
   if (unplayed) noteUnplayed(route, "expiry", "a repeat after the cleanup of keys", unplayed);
   const promised = settingsOf(route).retentionMs ?? promisesOf(route)?.retentionMs;
-  const isAsked = typeof promised !== "number" && bounds !== undefined && bounds.withinMs <= AGES_MS.claim;
-  if (bounds) noteLife(route, { forgotten: { ...bounds, isAsked } });
-  if (isAsked) return noteQuestion(route, "expiry", `keys last only ${spanText(bounds.withinMs)}`);
-  await repeatWithin(route, typeof promised === "number" ? promised : AGES_MS.claim, waitMs);
+  const retentionMs = typeof promised === "number" ? promised : undefined;
+  const problem = bounds && (await judgeBounds(route, bounds, retentionMs, waitMs));
+  if (problem && retentionMs === undefined) return noteQuestion(route, "expiry", problem);
+  await repeatWithin(route, retentionMs ?? AGES_MS.claim, waitMs);
+  if (problem && !run.hasFailed("retention"))
+    run.candidates.leaveOpen({ situation: "expiry", id: LATE_KEY }, `${problem}: ${OWN_EXPIRY}`, { blocksPass: true });
 };
+
+/** Records the measured retention. Returns why it may be too short, unless a trial can check that. */
+async function judgeBounds(route: JourneyRoute, bounds: Bounds, promisedMs: number | undefined, waitMs: number) {
+  const isShort = promisedMs === undefined && bounds.withinMs <= AGES_MS.claim;
+  const isForgotten = (ms: number, from?: Checkpoint) => runsAgainAfter(route, ms, waitMs, from);
+  const together = isShort || promisedMs === 0 ? undefined : await sharedEndOf(route, bounds, isForgotten);
+  const isAsked = isShort || (promisedMs === undefined && together !== undefined);
+  const { keptMs, withinMs } = bounds;
+  noteLife(route, { forgotten: { keptMs, withinMs, isAsked, ...(together && { together }) } });
+  return isShort ? `keys last only ${spanText(withinMs)}` : together && `keys expire together ${together}`;
+}
 
 export function whyNoOldKey(route: JourneyRoute): Unplayed | undefined {
   const { request, run, plays } = route;
@@ -103,9 +120,10 @@ async function measured(route: JourneyRoute, waitMs: number, likely: Bounds | un
 }
 
 /** Whether a retry duplicates an effect of the first request when the idempotency key is `ms` old. */
-async function runsAgainAfter(route: JourneyRoute, ms: number, waitMs: number): Promise<boolean> {
+async function runsAgainAfter(route: JourneyRoute, ms: number, waitMs: number, from?: Checkpoint): Promise<boolean> {
   const { run, request, name, target, plays, baselines, learnt } = route;
-  const base = await agedWithFunds(route, ms < LONGEST_MS ? await justCompleted(route) : request.after, ms, waitMs);
+  const young = from ?? (ms < LONGEST_MS ? await justCompleted(route) : request.after);
+  const base = await agedWithFunds(route, young, ms, waitMs);
   const play = new Play(route, sequenceTrial("repeat", [name], { expects: [[]] }), base);
   target.gate.reset();
   await play.send([name], 0);
