@@ -10,6 +10,7 @@
  * - `/leaves` frees its key if the client has disconnected.
  * - `/cached` answers retries from a list of responses in Redis. `/announces` fills such a list, but never reads it.
  * - `/packed` is like `/cached`, but encodes its list.
+ * - `/reloads` and `/guesses` cache each response in Redis. Without that cache, `/guesses` replays the newest payment.
  * - `/pooled` keeps all its keys in one Redis hash, which expires a day after the first. `/renews` extends that each time.
  * - `/objects` stores each payment in Redis under its id, and answers retries from there.
  * - `/receipts` also hashes its keys. Each retry writes another receipt, which has the response and a random token.
@@ -39,6 +40,8 @@ const TABLES: Readonly<Record<string, string>> = {
   objects: "rho",
   cached: "zeta",
   packed: "mu",
+  reloads: "pi",
+  guesses: "phi",
   pooled: "nu",
   renews: "xi",
   announces: "epsilon",
@@ -78,7 +81,8 @@ async function pay(db: pg.PoolClient, route: string, key: string): Promise<strin
     if (PREPAID.includes(route) && !(await db.query(debit)).rowCount) return undefined;
     await db.query("insert into payments values ($1, 4999)", [id]);
   }
-  const [{ body }] = (await db.query(`select body from ${table} where name = $1`, [name])).rows;
+  const choice = route === "guesses" ? "name = $1 or true order by at desc" : "name = $1";
+  const [{ body }] = (await db.query(`select body from ${table} where ${choice}`, [name])).rows;
   if (route === "right" && body.includes(id))
     await db.query(
       "with added as (insert into latest (payment) values ($1) returning at) delete from latest where at <= (select at from added) - 5",
@@ -129,6 +133,9 @@ createServer(async (request, response) => {
   const latest = route === "cached" || route === "packed" ? await redis?.lRange(route, 0, -1).catch(() => []) : [];
   const cached = latest?.map((one) => Buffer.from(one, encoding).toString()).find((one) => one.startsWith(mark));
   if (cached) return response.writeHead(201).end(cached.slice(mark.length));
+  const hasCache = route === "reloads" || route === "guesses";
+  const stored = hasCache && (await redis?.get(`${route}:${key}`).catch(() => null));
+  if (stored) return response.writeHead(201).end(stored);
   const db = await pool.connect();
   try {
     await db.query("begin");
@@ -136,7 +143,8 @@ createServer(async (request, response) => {
     const body = await (hasNames ? register(db, route, key, await text(request)) : pay(db, route, key));
     await db.query(body ? "commit" : "rollback");
     if (route === "leaves" && request.socket.destroyed) await db.query("delete from iota where name = $1", [key]);
-    if (route !== "objects")
+    if (hasCache) await redis?.set(`${route}:${key}`, body ?? "", { EX: 300 });
+    else if (route !== "objects")
       await redis?.lPush(route, Buffer.from(mark + body).toString(encoding)).catch(console.error);
     const object = route === "objects" && body ? await storedObject(body) : body;
     db.release();

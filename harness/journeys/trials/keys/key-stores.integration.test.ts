@@ -56,6 +56,11 @@ test("keys that expire together raise a question", { ...SLOW, tags: "redis" }, a
   expect(stdout).toContain("POST /pooled forgets even a new key when the oldest one ends");
 });
 
+test("after an eviction, a retry must get its own payment", { ...SLOW, tags: "redis" }, async () => {
+  const { rows } = await run(["reloads", "guesses"], "store-evicts", { REDIS_URL: "${redis}" });
+  expect(rows.map(({ result }) => result)).toEqual(["pass", "fail"]);
+});
+
 test("a table of responses under a hash is a record of keys only if a retry needs its row", SLOW, async () => {
   const { rows, directory } = await run(["hashed", "receipts"], "retry-after-answer");
   expect(rows.map(({ result }) => result)).toEqual(["pass", "fail"]);
