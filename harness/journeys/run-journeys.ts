@@ -97,6 +97,7 @@ export async function runJourneys(chosen: RouteChoice, service: JourneyContext, 
     if (first?.recorded && !isUsed) journey.adopt(first);
     isUsed = true;
     journey.onRequests = async (all) => {
+      choice.noteRecording(all, !share && name === journeys.at(-1)?.[0]);
       changed.selectAmong(all);
       const deal = spare === undefined && choice.deal(name, all, ({ route }) => changed.isSelected(route));
       if (deal) service.journal.record({ type: "dealt", at: service.now(), deal });

@@ -37,7 +37,6 @@ export class ChosenRoutes {
   ): RouteDeal | undefined {
     const dealer = this.#dealer;
     if (dealer === undefined) return undefined;
-    for (const one of all) this.#noteName(one);
     const chosen = all.filter(({ route }) => this.#isNamed(route));
     const tested = chosen.filter(({ answer }) => answer !== "untested");
     dealer.deal(
@@ -57,6 +56,12 @@ export class ChosenRoutes {
     this.#noteName(request);
     if (this.#choice.share) return this.#choice.share.routes.includes(request.route);
     return this.#isNamed(request.route) && (this.#dealer?.isOwn(request.route) ?? true);
+  }
+
+  /** After the last recording, throws before any trial if a `--route` value matches no request of any journey. */
+  noteRecording(all: readonly JourneyRequest[], isLast: boolean): void {
+    for (const one of all) this.#noteName(one);
+    if (isLast) this.check(undefined);
   }
 
   /**
