@@ -97,7 +97,7 @@ export async function runJourneys(chosen: RouteChoice, service: JourneyContext, 
     if (first?.recorded && !isUsed) journey.adopt(first);
     isUsed = true;
     journey.onRequests = async (all) => {
-      choice.noteRecording(all, !share && name === journeys.at(-1)?.[0]);
+      choice.noteRecording(all);
       changed.selectAmong(all);
       const deal = spare === undefined && choice.deal(name, all, ({ route }) => changed.isSelected(route));
       if (deal) service.journal.record({ type: "dealt", at: service.now(), deal });
@@ -155,6 +155,8 @@ export async function runJourneys(chosen: RouteChoice, service: JourneyContext, 
           (routes) => further.keepGrowing(routes),
           (routes) => rounds.open(routes),
         );
+        if (!share && !since && name === journeys.at(-1)?.[0])
+          choice.checkEarly([...groups, ...journey.listed.map(({ run }) => run)].map(({ facts }) => facts.route));
         if (chosen.routes) journey.lostRoutes = [];
         await rounds.playAll();
         const returned = await pool.finish();

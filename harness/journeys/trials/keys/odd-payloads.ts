@@ -12,7 +12,7 @@ import { echoedFields, fieldsOf, longRequests, numberFields } from "./key-experi
 import { isReplay, type KeyedRoute, playWithKey, type Screened } from "./key-play.ts";
 import { isUnprotected, repeatOf } from "./odd-keys.ts";
 
-/** A fingerprint joins all its fields in the same way, so a few of them show that way. */
+/** A fingerprint treats all its fields in the same way, so a few of them show that way. */
 const JOINED_FIELDS_MAX = 4;
 const SWAPPED_FIELDS_MAX = 6;
 

@@ -9,9 +9,10 @@ test("--route takes each of the earlier names of one route", () => {
   expect(() => chosen.check([route])).not.toThrow();
 });
 
-test("a --route that matches nothing is refused as soon as the last journey is recorded", () => {
-  const requestsTo = (route: string) => [{ route, alias: route } as JourneyRequest];
-  const chosen = new ChosenRoutes({ routes: ["/orders", "/refunds", "/wallet"] });
-  chosen.noteRecording(requestsTo("POST /orders"), false);
-  expect(() => chosen.noteRecording(requestsTo("POST /refunds"), true)).toThrow('matches "/wallet"');
+test("a --route that matches only a read is refused before the trials, unless its baseline writes", () => {
+  const chosen = new ChosenRoutes({ routes: ["/refunds", "/wallet"] });
+  const requestTo = (route: string) => ({ route, alias: route, request: { method: route.split(" ")[0] }, changes: [] });
+  chosen.noteRecording(["POST /refunds", "GET /wallet"].map(requestTo) as unknown as JourneyRequest[]);
+  expect(() => chosen.checkEarly([])).toThrow('matches "/wallet"');
+  expect(() => chosen.checkEarly(["GET /wallet"])).not.toThrow();
 });

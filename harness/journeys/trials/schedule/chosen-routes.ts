@@ -17,6 +17,7 @@ export class ChosenRoutes {
   readonly #dealer: RouteDealer | undefined;
   /** Maps each route seen so far to its other names. */
   readonly #aliases = new Map<string, Set<string>>();
+  readonly #likelyWriters = new Set<string>();
   /** One fallback route for each journey, which a shard tests if no route was assigned to it. */
   readonly spares = new Map<string, string>();
 
@@ -58,10 +59,16 @@ export class ChosenRoutes {
     return this.#isNamed(request.route) && (this.#dealer?.isOwn(request.route) ?? true);
   }
 
-  /** After the last recording, throws before any trial if a `--route` value matches no request of any journey. */
-  noteRecording(all: readonly JourneyRequest[], isLast: boolean): void {
-    for (const one of all) this.#noteName(one);
-    if (isLast) this.check(undefined);
+  noteRecording(all: readonly JourneyRequest[]): void {
+    for (const one of all) {
+      this.#noteName(one);
+      if (!READING.includes(one.request.method) || one.changes.length > 0) this.#likelyWriters.add(one.route);
+    }
+  }
+
+  /** Like `check`, before the trials of the last journey. `known` has the routes whose baselines write. */
+  checkEarly(known: readonly string[]): void {
+    this.check([...this.#likelyWriters, ...known]);
   }
 
   /**
