@@ -117,8 +117,12 @@ export function identityRepair(seen: Seen): Repair | undefined {
   const form = formIn(trial);
   if (form === undefined) return undefined;
   const { fact, ...repair } = REPAIRS[form];
-  const lookup = last.find(({ step }) => step.hasKey) ?? last.find((one) => tablesOf(one).length > 0);
+  const ofKey = keyStatementsOf(seen);
+  const lookup =
+    last.find(({ step }) => step.hasKey) ??
+    last.find((one) => ofKey.includes(one)) ??
+    last.find((one) => tablesOf(one).length > 0);
   const isOfRefusal = (one: Statement): boolean => isLasting(one) && !first.includes(one) && !last.includes(one);
-  const change = form === "afterRefusal" ? keyStatementsOf(seen).find(isOfRefusal) : undefined;
+  const change = form === "afterRefusal" ? ofKey.find(isOfRefusal) : undefined;
   return { ...repair, about: (change ?? lookup)?.step, facts: [fact] };
 }
