@@ -41,7 +41,11 @@ test("without a contract, an odd key or a refused request fails a route only if 
   const steps = [...CORRECT, ...Object.keys(BROKEN)].map((path, index) => {
     const uuid = `37e6f344-1667-44cd-b527-6d43a0f0c1${index + 10}`;
     const key = path === "/folds-mixed" ? "q83vEjRWeJCrze8SNFZ4kA" : uuid;
-    const body = { item: "book", amount: 1999, ...(path === "/sorts" && { gift: "pen" }) };
+    const body = {
+      item: "book",
+      amount: 1999,
+      ...(path === "/sorts" && { a: 1999, b: 1999, c: 1999, d: 1999, gift: "pen" }),
+    };
     return { request: { path, headers: { "idempotency-key": key }, body } };
   });
   const env = { PORT: "${port}", DATABASE_URL: "${postgres}" };

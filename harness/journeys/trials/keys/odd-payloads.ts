@@ -14,7 +14,8 @@ import { isUnprotected, repeatOf } from "./odd-keys.ts";
 
 /** A fingerprint treats all its fields in the same way, so a few of them show that way. */
 const JOINED_FIELDS_MAX = 4;
-const SWAPPED_FIELDS_MAX = 6;
+/** So many fields are swapped in all pairs. Beyond them, each is swapped with the next one of its type. */
+const PAIRED_FIELDS = 6;
 
 /** A response that repeats a long text may not fit into the record of its key. */
 export async function screenLongResponse(route: KeyedRoute): Promise<readonly Screened[]> {
@@ -82,11 +83,12 @@ export async function screenJoinedFields(route: KeyedRoute): Promise<readonly Sc
 
 /** A fingerprint may ignore which field has which value, and so take a transfer for the opposite one. */
 export async function screenSwappedFields(route: KeyedRoute): Promise<readonly Screened[]> {
-  const fields = fieldsOf(route).slice(0, SWAPPED_FIELDS_MAX);
+  const fields = fieldsOf(route);
   const pairs = fields.flatMap((one, at) =>
     fields
       .slice(at + 1)
       .filter(({ value }) => typeof value === typeof one.value && value !== one.value)
+      .filter((other, nth) => nth === 0 || fields.indexOf(other) < PAIRED_FIELDS)
       .map((other) => [one, other] as const),
   );
   if (pairs.length === 0 || route.contract !== undefined || route.request.measuredKey) return [];
