@@ -110,3 +110,35 @@ await fetch(process.env.IDEMPROOF_URL + "/names", { method: "POST" });`,
     expect(stdout).not.toContain("a timer writes them");
   },
 );
+
+/** A sign-up adds a row to an outbox. Soon after the response, the service sends its mail, and deletes the row. */
+const OUTBOX = `import { createServer } from "node:http";
+import { setTimeout as sleep } from "node:timers/promises";
+import pg from ${JSON.stringify(import.meta.resolve("pg"))};
+const pool = new pg.Pool({ connectionString: process.env.DB }).on("error", () => {});
+for (const table of ["users (name text primary key)", "outbox (id serial)"])
+  await pool.query("create table if not exists " + table);
+createServer(async ({ url }, response) => {
+  if (url === "/users" && (await pool.query("insert into users values ('Ann') on conflict do nothing")).rowCount) {
+    await pool.query("insert into outbox default values");
+    sleep(120).then(() => fetch(process.env.MAIL + "/mails", { method: "POST" })).then(() => pool.query("delete from outbox"));
+  }
+  response.end("{}");
+}).listen(process.env.PORT, "127.0.0.1");`;
+
+test("a test is recorded once if a job deletes the row that its request added", async () => {
+  const env = { PORT: "${port}", DB: "${postgres}", MAIL: "${dependency.mail}" };
+  const directory = await temporaryFiles({
+    "server.mjs": OUTBOX,
+    "smoke.mjs": `await fetch(process.env.IDEMPROOF_URL + "/users", { method: "POST" });`,
+    "target.yaml": JSON.stringify({
+      name: "outbox",
+      start: { command: "exec node server.mjs", env, ready: "GET /", replicas: 1 },
+      dependencies: { mail: { respond: { "POST /mails": {} } } },
+      journeys: { smoke: { command: "node smoke.mjs" } },
+    }),
+  });
+  const words = ["run", "target.yaml", "--quick", "--only", "retry-after-answer", "--verbose"];
+  const { stderr } = await idemproof(words, { directory });
+  expect(stderr.match(/^recording smoke$/gm), stderr).toHaveLength(1);
+});

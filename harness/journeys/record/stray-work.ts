@@ -21,7 +21,12 @@ export async function hasStrayWork(probed: ProbeSetting, all: readonly JourneyRe
     differencesBetween(changes, [], noise.varying).map(siteOfDifference);
   const suspects = all.flatMap((request) => {
     const { answer, hasMetTimer, before, responded, after } = request;
-    const late = answer === "untested" ? [] : sitesOf(state.changes(hasMetTimer ? before : responded, after));
+    if (answer === "untested") return [];
+    // A replay shows only what remains. An outbox row that the request adds, and that its job deletes, leaves nothing.
+    const remaining = sitesOf(state.changes(before, after));
+    const late = hasMetTimer
+      ? remaining
+      : sitesOf(state.changes(responded, after)).filter((site) => remaining.includes(site));
     return late.length > 0 ? { request, late } : [];
   });
   for (const { request, late } of firstOfEach(suspects, ({ request, late }) => `${request.shape} ${late}`)) {
