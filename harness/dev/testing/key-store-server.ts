@@ -9,9 +9,10 @@
  * - `/brief` spends that balance too, and forgets a key after five minutes.
  * - `/leaves` frees its key if the client has disconnected.
  * - `/cached` answers retries from a list of responses in Redis. `/announces` fills such a list, but never reads it.
- * - `/packed` is like `/cached`, but encodes its list.
+ * - `/packed` is like `/cached`, but encodes its list. `/payouts` never trims its list, so it may be a queue.
+ * - `/compares` and `/forgets` refuse another payload. `/forgets` keeps the fingerprint only in Redis.
  * - `/reloads` and `/guesses` cache each response in Redis. Without that cache, `/guesses` replays the newest payment.
- * - `/pooled` keeps all its keys in one Redis hash, which expires a day after the first. `/renews` extends that each time.
+ * - `/pooled` keeps all its keys in one Redis hash, which expires two days after the first. `/renews` extends that each time.
  * - `/objects` stores each payment in Redis under its id, and answers retries from there.
  * - `/receipts` also hashes its keys. Each retry writes another receipt, which has the response and a random token.
  * - `/signups` ignores its key, and has a unique name. `/members` has that too, but replays under a hash of its key and
@@ -40,6 +41,9 @@ const TABLES: Readonly<Record<string, string>> = {
   objects: "rho",
   cached: "zeta",
   packed: "mu",
+  payouts: "rho",
+  compares: "chi",
+  forgets: "psi",
   reloads: "pi",
   guesses: "phi",
   pooled: "nu",
@@ -64,6 +68,8 @@ await pool.query(`select pg_advisory_xact_lock(1);
   ${Object.values(TABLES)
     .map((table) => `create table if not exists ${table} (name text primary key, at bigserial, body text);`)
     .join("")}
+  alter table chi add if not exists payload text;
+  alter table psi add if not exists payload text;
   alter table tau add if not exists created_at timestamptz default now()`);
 
 async function pay(db: pg.PoolClient, route: string, key: string): Promise<string | undefined> {
@@ -116,10 +122,30 @@ async function storedObject(body: string): Promise<string> {
 async function payInHash(route: string, key: string): Promise<string | null | undefined> {
   const id = randomUUID();
   if (await redis?.hSetNX(route, key, JSON.stringify({ id }))) {
-    await redis?.expire(route, 86_400, route === "pooled" ? "NX" : undefined);
+    await redis?.expire(route, 172_800, route === "pooled" ? "NX" : undefined);
     await pool.query("insert into payments values ($1, 4999)", [id]);
   }
   return redis?.hGet(route, key);
+}
+
+async function announce(route: string, entry: string): Promise<void> {
+  await redis?.lPush(route, entry);
+  if (route !== "payouts") await redis?.lTrim(route, 0, 19);
+}
+
+async function payIfSame(route: string, key: string, payload: string): Promise<string | undefined> {
+  const hash = createHash("sha256").update(payload).digest("hex");
+  const known = await redis?.set(`${route}:${key}`, hash, { NX: true, GET: true, EX: 300 });
+  if (known && known !== hash) return undefined;
+  const [table, id] = [TABLES[route], randomUUID()];
+  const claim = `with claim as (insert into ${table} (name, body, payload) values ($1, $2, $3) on conflict do nothing returning 1)
+    insert into payments select $4, $5 from claim`;
+  const fingerprint = route === "compares" ? payload : null;
+  await pool.query(claim, [key, JSON.stringify({ id }), fingerprint, id, JSON.parse(payload).amount]);
+  const [stored] = (await pool.query(`select * from ${table} where name = $1`, [key])).rows;
+  if (stored.payload === fingerprint) return stored.body;
+  await redis?.del(`${route}:${key}`);
+  return undefined;
 }
 
 createServer(async (request, response) => {
@@ -129,8 +155,14 @@ createServer(async (request, response) => {
     return response.writeHead(route === "health" ? 200 : 404).end("{}");
   const mark = createHash("md5").update(key).digest("hex");
   if (route === "pooled" || route === "renews") return response.writeHead(201).end(await payInHash(route, key));
+  if (route === "compares" || route === "forgets") {
+    const body = await payIfSame(route, key, await text(request));
+    return response.writeHead(body ? 201 : 422).end(body ?? '{"error":"another payload"}');
+  }
   const encoding = route === "packed" ? "base64" : "utf8";
-  const latest = route === "cached" || route === "packed" ? await redis?.lRange(route, 0, -1).catch(() => []) : [];
+  const latest = ["cached", "packed", "payouts"].includes(route)
+    ? await redis?.lRange(route, 0, -1).catch(() => [])
+    : [];
   const cached = latest?.map((one) => Buffer.from(one, encoding).toString()).find((one) => one.startsWith(mark));
   if (cached) return response.writeHead(201).end(cached.slice(mark.length));
   const hasCache = route === "reloads" || route === "guesses";
@@ -145,7 +177,7 @@ createServer(async (request, response) => {
     if (route === "leaves" && request.socket.destroyed) await db.query("delete from iota where name = $1", [key]);
     if (hasCache) await redis?.set(`${route}:${key}`, body ?? "", { EX: 300 });
     else if (route !== "objects")
-      await redis?.lPush(route, Buffer.from(mark + body).toString(encoding)).catch(console.error);
+      await announce(route, Buffer.from(mark + body).toString(encoding)).catch(console.error);
     const object = route === "objects" && body ? await storedObject(body) : body;
     db.release();
     if (!body && PREPAID.includes(route)) return response.writeHead(402).end('{"error":"the balance is too low"}');

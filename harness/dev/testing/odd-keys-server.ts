@@ -75,12 +75,26 @@ function replyToUsedKey(url: string, stored: { payload: string; reply: Reply | n
   if (url === "/joins" && stored.reply && joined(stored.payload) === joined(payload)) return stored.reply;
   const sorted = (text: string): string => String(Object.values(JSON.parse(text)).sort());
   if (url === "/sorts" && stored.reply && sorted(stored.payload) === sorted(payload)) return stored.reply;
+  if (url === "/sorts-parties" && stored.reply && withSortedParts(stored.payload) === withSortedParts(payload))
+    return stored.reply;
+  if (url === "/sorts-tags" && stored.reply && withSortedTags(stored.payload) === withSortedTags(payload))
+    return stored.reply;
   if (stored.payload !== payload) return [422, { error: "another payload" }];
   return stored.reply ?? [409, { error: "in progress" }];
 }
 
+function withSortedParts(payload: string): string {
+  const { from, to, ...rest } = JSON.parse(payload);
+  return JSON.stringify([rest, [from, to].map((one) => JSON.stringify(one)).sort()]);
+}
+
+function withSortedTags(payload: string): string {
+  return JSON.stringify(JSON.parse(payload), (_, value) => (Array.isArray(value) ? value.toSorted() : value));
+}
+
 async function order(payload: string): Promise<Reply> {
-  const { item, amount } = JSON.parse(payload);
+  const { amount, from, tags, ...rest } = JSON.parse(payload);
+  const item = from || tags ? `${rest.item} ${JSON.stringify(from ?? tags)}` : rest.item;
   if (amount < 0) return INVALID;
   const { rows } = await pool.query("insert into orders (item, amount) values ($1, $2) returning *", [item, amount]);
   return [201, rows[0]];

@@ -72,6 +72,11 @@ export function identityOf(plan: TrialPlan, facts: Pick<RouteFacts, "route" | "r
   if (form) return { family: "other-request", name: `a second request ${FORMS[form]}` };
   if (hasNewKey({ kind, sent }) && new Set(sent).size < sent.length)
     return { family: "late-repeat", name: "a repeat after a request with another key" };
+  if (start && "hasEvicted" in start)
+    return {
+      family: "database-crash",
+      name: `${kind === "repeat" ? "a repeat" : "another payload"} after an eviction`,
+    };
   if (kind === "variation") return ofKeyUse(keyUseIn({ facts }, { kind, sent }), sent.at(-1) ?? "", facts.route);
   if (step?.do === "fail" && next?.do === "fail" && next.agedMs !== undefined)
     return { family: "fault", name: `${faultName(step.fault)}, and then ${faultName(next.fault)}` };
@@ -91,7 +96,6 @@ export function identityOf(plan: TrialPlan, facts: Pick<RouteFacts, "route" | "r
   if (start && "otherKeys" in start) return { family: "retention", name: "a repeat after many other keys" };
   if (start && "hasCrashed" in start)
     return { family: "database-crash", name: "a repeat after a crash of the database" };
-  if (start && "hasEvicted" in start) return { family: "database-crash", name: "a repeat after an eviction" };
   if (step?.do === "fail") {
     const beside = step.hasDuplicate ? ", after its duplicate" : steps.length > 1 ? ", and two retries at once" : "";
     const name = faultName(step.fault) + beside;

@@ -34,6 +34,8 @@ export interface ObservedStep {
   readonly tables: readonly string[];
   /** The tables that the statement may also use through a view, a trigger, a cascade, or a function. */
   readonly unnamed?: readonly string[];
+  /** The Redis keys of a step that drops the oldest entries of a list. */
+  readonly trims?: readonly string[];
   /** Whether the step commits, or has an effect at an external service. */
   readonly isDurable: boolean;
   /** Whether the statement has found or changed no row. */

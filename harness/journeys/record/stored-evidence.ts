@@ -90,7 +90,7 @@ export function copiesResponse(row: ChangedRow, name: string, request: JourneyRe
   return storesResponseOf(request, row) && !isNamedByResponse(name, request);
 }
 
-export function isNamedByResponse(name: string, { response }: JourneyRequest): boolean {
+function isNamedByResponse(name: string, { response }: JourneyRequest): boolean {
   const fields = bodyFields(response.body.text, "");
   return [...fields.keys()].flatMap((pointer) => fieldText(fields, pointer) || []).some((one) => contains(name, one));
 }

@@ -26,6 +26,22 @@ export function bodyFieldsOf(request: HttpRequest): readonly BodyField[] {
   return [...ofJson, ...(isForm ? formFieldsIn(text, withBody) : [])];
 }
 
+/** The objects inside a JSON body that are not items of a list. */
+export function objectFieldsOf(request: HttpRequest): readonly BodyField[] {
+  const text = bodyTextOf(request);
+  const document = parseJson(text);
+  const parents = new Set([...fieldsOf(request).keys()].map((pointer) => pointer.replace(/\/[^/]*$/, "")));
+  return [...parents].flatMap((pointer): BodyField | [] => {
+    if (pointer === "" || isItem(pointer)) return [];
+    const set = (other: unknown) => changed(request, { body: Buffer.from(withValue(text, pointer, other)) });
+    return { name: pointer.slice(1), value: valueAt(document, pointer), set };
+  });
+}
+
+export function isItem(name: string): boolean {
+  return /\/\d+$/.test(name);
+}
+
 export function queryFieldsOf(request: HttpRequest): readonly BodyField[] {
   const [path, query = ""] = request.path.split(/\?(.*)/s);
   return formFieldsIn(query, (other) => changed(request, { path: `${path}?${other}` }));

@@ -56,7 +56,7 @@ const REPAIRS = {
   eviction: {
     id: "durable-keys",
     title: "look a key up in its table if Redis does not know it",
-    text: "Redis may evict a key while its effect stays. A key that is missing there must not start the work again, and must get its own first result.",
+    text: "Redis may evict a key while its effect stays. A key that is missing there must not start the work again, and must get its own first result. Keep the fingerprint of the payload in that table too.",
   },
   recovery: {
     id: "fence-stalled-work",

@@ -7,6 +7,8 @@ import type { ObservedStep } from "../../plans/route-plans.ts";
 import { ANY_TABLE, tablesOf } from "../background/polls.ts";
 import { unnamedTablesOf } from "./unnamed-tables.ts";
 
+const TRIMS = /(^|; )(ltrim|xtrim|zremrangeby\w+) /;
+
 export class OpenWrites {
   /** For each open transaction: the last table that it changed, and all tables of its writes. */
   readonly #changed = new WeakMap<HeldSession, { readonly place: string; readonly tables: readonly string[] }>();
@@ -46,6 +48,7 @@ export class OpenWrites {
       at: { kind, place, ...(isSplitCommit && { isImplicit: true }) },
       tables: kind === "read" ? [...tables, ...unnamed.filter((one) => one !== ANY_TABLE)] : tables,
       ...(unnamed.length > 0 && { unnamed }),
+      ...(statement.namesKeys && TRIMS.test(statement.text) && { trims: statement.writes }),
       isDurable,
       isLocking: statement.locks && session.isInTransaction,
       mayDeadlock: step.faults?.includes("deadlock") === true,

@@ -1,5 +1,6 @@
 /** Shifts the timestamps or the id counters of a checkpoint before it is written back to the stores. */
 import type { StoreState } from "../../../model/run/store-state.ts";
+import { isInRedis } from "../../../model/run/writes.ts";
 import type { Checkpoint } from "./checkpoint.ts";
 import { type TimeShift, withShiftedTimes } from "./stored-times.ts";
 
@@ -16,8 +17,10 @@ export function shiftedStates(
   namedTimes: ReadonlySet<number>,
   mayMove?: TimeShift["moves"],
 ): readonly StoreState[] {
+  // The expiry of a Redis key is never a business date.
+  const isExpiry = (site: string) => mayMove !== undefined && isInRedis({ table: site }) && site.endsWith(".expires");
   const moves = (ms: number, site: string): boolean =>
-    Math.abs(ms - atMs) < Math.max(LEASE_MS_MAX, -seconds * 1000) &&
+    (isExpiry(site) || Math.abs(ms - atMs) < Math.max(LEASE_MS_MAX, -seconds * 1000)) &&
     !namedTimes.has(ms) &&
     (mayMove?.(ms, site) ?? true);
   const isDeep = seconds < 0 || mayMove !== undefined;

@@ -15,6 +15,7 @@ const CORRECT = [
   "/refuses-repeats",
   "/folds-hex",
   "/validates-first",
+  "/sorts-tags",
 ];
 const BROKEN = {
   "/skips-long": "a repeat with a long key",
@@ -24,6 +25,7 @@ const BROKEN = {
   "/cuts": "a second request with a key that differs only at its end",
   "/keeps-end": "a second request with a key that differs only at its start",
   "/sorts": "a second request with the values of two fields swapped",
+  "/sorts-parties": "a second request with the values of two fields swapped",
   "/strips": "a second request with a key that differs only in punctuation",
   "/folds-mixed": "a second request with a key that differs only in case",
   "/locks-by-suffix": "a second request with the first key and a suffix",
@@ -45,6 +47,8 @@ test("without a contract, an odd key or a refused request fails a route only if 
       item: "book",
       amount: 1999,
       ...(path === "/sorts" && { a: 1999, b: 1999, c: 1999, d: 1999, gift: "pen" }),
+      ...(path === "/sorts-parties" && { from: { bank: "north", id: "ann" }, to: { bank: "south", id: "bob" } }),
+      ...(path === "/sorts-tags" && { tags: ["new", "gift"] }),
     };
     return { request: { path, headers: { "idempotency-key": key }, body } };
   });

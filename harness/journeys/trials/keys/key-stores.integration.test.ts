@@ -9,7 +9,7 @@ import { reportSchema } from "../../../report/report.ts";
 const SERVER = join(import.meta.dirname, "../../../dev/testing/key-store-server.js");
 const SLOW = { timeout: 200_000 };
 
-async function run(routes: readonly string[], only: string, stores = {}) {
+async function run(routes: readonly string[], only: string, stores = {}, body: object = { name: "ann" }) {
   const env = { PORT: "${port}", DATABASE_URL: "${postgres}", ...stores };
   const target = {
     name: "key-stores",
@@ -17,7 +17,7 @@ async function run(routes: readonly string[], only: string, stores = {}) {
     journeys: { smoke: { file: "smoke.journey.yaml", environments: 1 } },
   };
   const steps = routes.map((route) => ({
-    request: { method: "POST", path: `/${route}`, headers: { "idempotency-key": randomUUID() }, body: { name: "ann" } },
+    request: { method: "POST", path: `/${route}`, headers: { "idempotency-key": randomUUID() }, body },
   }));
   const directory = await temporaryFiles({
     "target.yaml": JSON.stringify(target),
@@ -61,6 +61,14 @@ test("after an eviction, a retry must get its own payment", { ...SLOW, tags: "re
   expect(rows.map(({ result }) => result)).toEqual(["pass", "fail"]);
 });
 
+test("after an eviction, another payload must still be refused", { ...SLOW, tags: "redis" }, async () => {
+  const stores = { REDIS_URL: "${redis}" };
+  const { rows, stdout, directory } = await run(["compares", "forgets"], "store-evicts", stores, { amount: 1999 });
+  expect(rows.map(({ result }) => result)).toEqual(["pass", "fail"]);
+  expect(stdout).toContain("another payload after an eviction");
+  expect((await idemproof(["again"], { directory })).stdout).toContain("1 failed again");
+});
+
 test("a table of responses under a hash is a record of keys only if a retry needs its row", SLOW, async () => {
   const { rows, directory } = await run(["hashed", "receipts"], "retry-after-answer");
   expect(rows.map(({ result }) => result)).toEqual(["pass", "fail"]);
@@ -87,10 +95,13 @@ test("a key that commits with its work must outlast a disconnect", SLOW, async (
   expect(stdout).toContain("keep the key when its client disconnects");
 });
 
-test("a list of responses is a record of keys only if retries read it", { ...SLOW, tags: "redis" }, async () => {
-  const routes = ["cached", "announces", "objects", "packed"];
+test("a list of responses is a record of keys only if retries read and trim it", {
+  ...SLOW,
+  tags: "redis",
+}, async () => {
+  const routes = ["cached", "announces", "objects", "packed", "payouts"];
   const { rows, directory } = await run(routes, "duplicates-at-once", { REDIS_URL: "${redis}" });
-  expect(rows.map(({ result }) => result)).toEqual(["pass", "fail", "pass", "pass"]);
+  expect(rows.map(({ result }) => result)).toEqual(["pass", "fail", "pass", "pass", "fail"]);
   const history = await readFile(join(directory, "reports/latest/history.ndjson"), "utf8");
   expect(history.match(/(?<="replayed":)\[.*?\]/g)?.toSorted()).toEqual(['["redis:cached"]', '["redis:packed"]']);
 });

@@ -1,6 +1,7 @@
 /** Looks for what the record of a key may lose of a payload: a long text, a fraction, or the place of a value. */
 
-import { type BodyField, bodyFieldsOf } from "../../../http/actions/request/body-fields.ts";
+import { isDeepStrictEqual } from "node:util";
+import { type BodyField, bodyFieldsOf, isItem, objectFieldsOf } from "../../../http/actions/request/body-fields.ts";
 import { FORMS } from "../../../model/run/route-identity.ts";
 import { variedValue } from "../../../model/target/payload-variation.ts";
 import { sequenceTrial } from "../../plans/route-plans.ts";
@@ -83,23 +84,15 @@ export async function screenJoinedFields(route: KeyedRoute): Promise<readonly Sc
 
 /** A fingerprint may ignore which field has which value, and so take a transfer for the opposite one. */
 export async function screenSwappedFields(route: KeyedRoute): Promise<readonly Screened[]> {
-  const fields = fieldsOf(route);
-  const pairs = fields.flatMap((one, at) =>
-    fields
-      .slice(at + 1)
-      .filter(({ value }) => typeof value === typeof one.value && value !== one.value)
-      .filter((other, nth) => nth === 0 || fields.indexOf(other) < PAIRED_FIELDS)
-      .map((other) => [one, other] as const),
-  );
+  const pairs = [...pairsAmong(fieldsOf(route)), ...pairsAmong(objectFieldsOf(route.request.request))];
   if (pairs.length === 0 || route.contract !== undefined || route.request.measuredKey) return [];
   const screened = await playWithKey(route, async (play) => {
     const [first, all] = [await play.send(), [] as (readonly [FixedRequest, boolean])[]];
     for (const [one, other] of pairs) {
       const half = one.set(other.value);
       const request =
-        bodyFieldsOf(half)
-          .find(({ name }) => name === other.name)
-          ?.set(one.value) ?? half;
+        [...bodyFieldsOf(half), ...objectFieldsOf(half)].find(({ name }) => name === other.name)?.set(one.value) ??
+        half;
       const isMissed =
         isReplay(await play.send({ request }), first) && !isReplay(await play.send({ request: half }), first);
       all.push([copyOf(route.request, `in ${one.name} and ${other.name}, ${FORMS.swapped}`, request), isMissed]);
@@ -115,4 +108,19 @@ export async function screenSwappedFields(route: KeyedRoute): Promise<readonly S
     all.push({ isSuspect: isMissed && (await effectAlone(route, other)) === "other", plan });
   }
   return all;
+}
+
+function pairsAmong(fields: readonly BodyField[]): readonly (readonly [BodyField, BodyField])[] {
+  const typeOf = ({ value }: BodyField) =>
+    typeof value === "object" ? `${Object.keys(value ?? {}).sort()}` : typeof value;
+  // A list may be a set, so another order of its items is not another payload.
+  const listOf = ({ name }: BodyField): string => (isItem(name) ? name.replace(/\d+$/, "") : name);
+  return fields.flatMap((one, at) =>
+    fields
+      .slice(at + 1)
+      .filter((other) => typeOf(other) === typeOf(one) && listOf(other) !== listOf(one))
+      .filter(({ value }) => !isDeepStrictEqual(value, one.value))
+      .filter((other, nth) => nth === 0 || fields.indexOf(other) < PAIRED_FIELDS)
+      .map((other) => [one, other] as const),
+  );
 }

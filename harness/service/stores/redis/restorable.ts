@@ -161,8 +161,8 @@ class RestorableKeys implements RestorableStore {
  * it gets the TTL that it had when saved.
  */
 function expiryOf({ part, expiresMs }: SavedKey, edited: ReadonlyMap<Row, Row>, savedMs: number): number {
-  const row = part?.rows[0];
-  if (row === undefined) return expiresMs < 0 ? expiresMs : expiresMs + Date.now() - savedMs;
-  const text = edited.get(row)?.["expires"];
+  if (part?.rows[0] === undefined) return expiresMs < 0 ? expiresMs : expiresMs + Date.now() - savedMs;
+  const row = part.rows.find((one) => edited.has(one) && edited.get(one)?.["expires"] !== one["expires"]);
+  const text = row && edited.get(row)?.["expires"];
   return text ? Date.parse(text) : expiresMs;
 }

@@ -4,9 +4,11 @@ import { endsAtMidnight } from "./shared-end.ts";
 const HOUR_MS = 3_600_000;
 
 test.each([
-  ["at midnight", "08:29", 8.4833, true],
-  ["after eight hours", "08:29", 8, false],
-  ["after twelve hours", "08:29", 12, false],
+  ["at midnight", "08:20", 8.3333, true],
+  ["at midnight in New York", "14:10", 9.1666, true],
+  ["at midnight in India", "02:10", 7.6666, true],
+  ["after eight hours", "08:20", 8, false],
+  ["after twelve hours", "08:20", 12, false],
   ["after twelve hours", "12:00", 12, false],
 ])("a key that ends %s is told apart at %s", async (_, time, hours, expected) => {
   vi.useFakeTimers({ now: new Date(`2027-01-10T${time}:00Z`), toFake: ["Date"] });

@@ -3,6 +3,7 @@
  * retention, although a late one lasts only seconds.
  */
 
+import { setTimeout as sleep } from "node:timers/promises";
 import { sequenceTrial } from "../../../plans/route-plans.ts";
 import { Play } from "../../../play/play.ts";
 import { type Checkpoint, changedRows } from "../../../play/state/checkpoint.ts";
@@ -14,24 +15,45 @@ import { collectsKey } from "./counted-cleanup.ts";
 
 /** Two probes lie this far before and after midnight, because each takes some time. */
 const MARGIN_MS = 30_000;
+const HALF_HOUR_MS = 1_800_000;
+/** A store with one bucket for each hour of a day also forgets at a full hour, but not before this age. */
+const OTHER_ZONE_MS_MAX = 46 * HALF_HOUR_MS;
 
 /** Whether a retry runs again when its key is `ms` older than in `from`. Default: a key that has just completed. */
 type IsForgotten = (ms: number, from?: Checkpoint) => Promise<boolean>;
 
 /** Says when the keys expire, if they do so together. */
 export async function sharedEndOf(route: JourneyRoute, bounds: Bounds, isForgotten: IsForgotten) {
-  if (await endsAtMidnight(bounds, isForgotten)) return "at midnight";
+  if (await endsAtMidnight(bounds, isForgotten, route.service.signal)) return "at midnight";
   return (await endsWithOlderKey(route, bounds, isForgotten)) ? "when the oldest one ends" : undefined;
 }
 
-export async function endsAtMidnight({ keptMs, withinMs }: Bounds, isForgotten: IsForgotten): Promise<boolean> {
-  for (const midnight of new Set([new Date().setUTCHours(0, 0, 0, 0), new Date().setHours(0, 0, 0, 0)])) {
+export async function endsAtMidnight(bounds: Bounds, isForgotten: IsForgotten, signal?: AbortSignal): Promise<boolean> {
+  const { keptMs, withinMs } = bounds;
+  const usual = [new Date().setUTCHours(0, 0, 0, 0), new Date().setHours(0, 0, 0, 0)];
+  for (const midnight of new Set([...usual, ...(await midnightOfOtherZone(bounds, isForgotten, signal))])) {
     const sinceMs = (): number => Date.now() - midnight;
     // A key that ends at one of the round bounds would look the same.
     if (sinceMs() - MARGIN_MS <= keptMs || sinceMs() + MARGIN_MS >= withinMs) continue;
     if ((await isForgotten(sinceMs() + MARGIN_MS)) && !(await isForgotten(sinceMs() - MARGIN_MS))) return true;
   }
   return false;
+}
+
+/** The latest half hour whose keys are forgotten, unless they last a round time. A business day may start there. */
+async function midnightOfOtherZone({ keptMs, withinMs }: Bounds, isForgotten: IsForgotten, signal?: AbortSignal) {
+  const oldestMs = Math.min(withinMs - MARGIN_MS, OTHER_ZONE_MS_MAX);
+  if (oldestMs <= keptMs || !(await isForgotten(oldestMs))) return [];
+  let forgotten = Math.floor((Date.now() - oldestMs) / HALF_HOUR_MS);
+  let kept = Math.ceil((Date.now() - keptMs) / HALF_HOUR_MS);
+  while (kept - forgotten > 1) {
+    const middle = Math.floor((forgotten + kept) / 2);
+    if (await isForgotten(Date.now() - middle * HALF_HOUR_MS + MARGIN_MS)) forgotten = middle;
+    else kept = middle;
+  }
+  // Near a half hour, a retention such as five hours would end at one too.
+  await sleep(Math.max(0, 4 * MARGIN_MS - ((Date.now() + 2 * MARGIN_MS) % HALF_HOUR_MS)), undefined, { signal });
+  return [forgotten * HALF_HOUR_MS];
 }
 
 /** Whether a key that follows an old one is forgotten at an age at which it is known when it comes alone. */
