@@ -50,9 +50,9 @@ test("an empty balance does not hide that a key expires early", SLOW, async () =
 });
 
 test("keys that expire together raise a question", { ...SLOW, tags: "redis" }, async () => {
-  const { rows, stdout } = await run(["pooled", "renews"], "expired-retention", { REDIS_URL: "${redis}" });
+  const { rows, stdout } = await run(["pooled", "renews", "cached"], "expired-retention", { REDIS_URL: "${redis}" });
   const states = rows.map(({ cells }) => cells?.find(({ situation }) => situation === "expiry")?.state);
-  expect(states).toEqual(["undecided", "pass"]);
+  expect(states).toEqual(["undecided", "pass", "pass"]);
   expect(stdout).toContain("POST /pooled forgets even a new key when the oldest one ends");
 });
 

@@ -38,7 +38,8 @@ export async function hasCountedCleanup(route: JourneyRoute): Promise<boolean> {
     .map((row) => ({ table: baseNameOf(row.place), cells: row.after ?? {}, keyColumns: keyColumnsOf(row, request) }));
   // A service may trim only now and then, so its source counts too.
   const statementsOn = ({ table }: KeyRow) => [...statements, ...code.flatMap((one) => deleteStatementsIn(one, table))];
-  const isCollected = rows.some((row) => collectsKey(row, request.key ?? ""));
+  const caches = run.facts.evidence?.replayed ?? [];
+  const isCollected = rows.some((row) => !caches.includes(row.place) && collectsKey(row, request.key ?? ""));
   return (
     tablesOfKey(route).some((table) => code.some((text) => deletesByCount(text, table))) ||
     records.some((row) => statementsOn(row).some((one) => ranksKeys(one, row))) ||
