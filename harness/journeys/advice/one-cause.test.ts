@@ -124,6 +124,20 @@ test("a request that goes on after a failed lookup of its key is told to stop", 
   expect(advice?.id).toBe("stop-after-failed-lookup");
 });
 
+test("a request that commits its work after a conflict of its key is told to roll back", () => {
+  const claim = "insert into keys values ($1) on conflict do nothing";
+  const idWith = (result: string) =>
+    adviceOf(
+      TWICE,
+      [0, INSERT, { transaction: 1 }],
+      [0, claim, { ...KEY, transaction: 1 }],
+      [1, INSERT, { transaction: 2 }],
+      [1, claim, { ...KEY, transaction: 2, result }],
+    )?.id;
+  expect(idWith("INSERT 0 0")).toBe("stop-after-lost-claim");
+  expect(idWith("INSERT 0 1")).not.toBe("stop-after-lost-claim");
+});
+
 test("a read whose update checks a version is not blamed", () => {
   const idWith = (update: string) =>
     adviceOf(RACE, [0, "select * from wallets"], [1, update], [1, INSERT], [0, update], [0, INSERT])?.id;

@@ -26,7 +26,7 @@ import {
 } from "./repairs/faults.ts";
 import { identityRepair } from "./repairs/identity.ts";
 import { jobEndsApart, jobIgnoresKey } from "./repairs/jobs.ts";
-import { ignoredKeyError, withWholeClaim } from "./repairs/key-layer.ts";
+import { ignoredConflict, ignoredKeyError, withWholeClaim } from "./repairs/key-layer.ts";
 import { keyLifeRepair } from "./repairs/key-life.ts";
 import {
   deletedKey,
@@ -96,6 +96,7 @@ const RULES: Readonly<Record<FailedTrial["route"]["disturbance"], readonly Rule[
     ignoredGuard,
     racingFunctions,
     lateKeyInMemory,
+    ignoredConflict,
   ],
   order: [earlyEvent, lateEvent],
   fault: [
@@ -119,6 +120,7 @@ const RULES: Readonly<Record<FailedTrial["route"]["disturbance"], readonly Rule[
     swallowedError,
     severalTransactions,
     secondDatabase,
+    ignoredConflict,
   ],
   "other-request": [unscopedProviderKey, partialKey, usedKey, deletedKey, lostRecord],
 };

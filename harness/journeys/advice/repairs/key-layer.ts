@@ -1,6 +1,7 @@
 /** What a trace shows of the code that handles idempotency keys, and the steps that make that code safe. */
 import { lineText } from "../../../core/source-line.ts";
 import { baseNameOf } from "../../../model/run/writes.ts";
+import { isClaim } from "../../../report/trace/key-layer.ts";
 import { isAt, isCall, isLasting, isSameActor, isSql, isWrite, rowsOf } from "../../../report/trace/timeline.ts";
 import { writesOnce } from "../../judge/right-ends.ts";
 import { quoted, type Repair, type Seen, type Statement, tablesOf } from "./seen.ts";
@@ -130,5 +131,26 @@ export function ignoredKeyError(seen: Seen): Repair | undefined {
     title: "stop the request if the lookup of its key fails",
     text: "An error does not mean that the key is new. Respond with 503 and do no work, so that the client retries.",
     facts: [`${quoted(lookup)} fails, and the request still does its work.`],
+  };
+}
+
+/** Detects a request that commits its work although the insert of its key has met a conflict. */
+export function ignoredConflict(seen: Seen): Repair | undefined {
+  const ofKey = keyStatementsOf(seen);
+  const isLast = (claim: Statement): boolean =>
+    !ofKey.some((one) => isSameActor(one, claim) && one.step.at > claim.step.at);
+  const commitsWork = ({ step }: Statement): boolean =>
+    workOf(seen).some(
+      (one) => seen.effects.includes(one) && isLasting(one) && one.step.transaction === step.transaction,
+    );
+  const lost = ofKey.filter((one) => isSql(one) && isClaim(one.step.text) && rowsOf(one.step) === 0);
+  const claim = lost.find((one) => isLast(one) && commitsWork(one));
+  if (claim === undefined || seen.violation.harm !== "twice") return undefined;
+  return {
+    id: "stop-after-lost-claim",
+    about: claim.step,
+    title: "roll back if the insert of the key adds no row",
+    text: "Another request has that key. Read its row, and send its response.",
+    facts: [`${quoted(claim)} adds no row, and the request still commits its work.`],
   };
 }
