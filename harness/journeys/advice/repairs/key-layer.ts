@@ -2,7 +2,7 @@
 import { lineText } from "../../../core/source-line.ts";
 import { baseNameOf } from "../../../model/run/writes.ts";
 import { isClaim } from "../../../report/trace/key-layer.ts";
-import { isAt, isCall, isLasting, isSameActor, isSql, isWrite, rowsOf } from "../../../report/trace/timeline.ts";
+import { isAt, isCall, isLasting, isSameActor, isSql, isWrite, note, rowsOf } from "../../../report/trace/timeline.ts";
 import { writesOnce } from "../../judge/right-ends.ts";
 import { quoted, type Repair, type Seen, type Statement, tablesOf } from "./seen.ts";
 
@@ -152,5 +152,6 @@ export function ignoredConflict(seen: Seen): Repair | undefined {
     title: "roll back if the insert of the key adds no row",
     text: "Another request has that key. Read its row, and send its response.",
     facts: [`${quoted(claim)} adds no row, and the request still commits its work.`],
+    notes: [note(claim.step, () => "another request has this key, but this one goes on")],
   };
 }
