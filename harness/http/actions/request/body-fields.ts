@@ -14,28 +14,30 @@ export interface BodyField {
 }
 
 export function bodyFieldsOf(request: HttpRequest): readonly BodyField[] {
-  const text = bodyTextOf(request);
-  const document = parseJson(text);
-  const withBody = (body: string): HttpRequest => changed(request, { body: Buffer.from(body) });
-  const ofJson = [...fieldsOf(request).keys()].flatMap((pointer): BodyField | [] => {
-    const value = valueAt(document, pointer) ?? null;
-    if (value === null) return [];
-    return { name: pointer.slice(1), value, set: (other) => withBody(withValue(text, pointer, other)) };
-  });
   const isForm = /urlencoded/.test(request.headers["content-type"] ?? "");
-  return [...ofJson, ...(isForm ? formFieldsIn(text, withBody) : [])];
+  const ofForm = isForm ? formFieldsIn(bodyTextOf(request), (body) => withBody(request, body)) : [];
+  return [...jsonFieldsAt(request, [...fieldsOf(request).keys()]), ...ofForm];
 }
 
 /** The objects inside a JSON body that are not items of a list. */
 export function objectFieldsOf(request: HttpRequest): readonly BodyField[] {
+  const parents = new Set([...fieldsOf(request).keys()].map((pointer) => pointer.replace(/\/[^/]*$/, "")));
+  const pointers = [...parents].filter((pointer) => pointer !== "" && !isItem(pointer));
+  return jsonFieldsAt(request, pointers);
+}
+
+function jsonFieldsAt(request: HttpRequest, pointers: readonly string[]): readonly BodyField[] {
   const text = bodyTextOf(request);
   const document = parseJson(text);
-  const parents = new Set([...fieldsOf(request).keys()].map((pointer) => pointer.replace(/\/[^/]*$/, "")));
-  return [...parents].flatMap((pointer): BodyField | [] => {
-    if (pointer === "" || isItem(pointer)) return [];
-    const set = (other: unknown) => changed(request, { body: Buffer.from(withValue(text, pointer, other)) });
-    return { name: pointer.slice(1), value: valueAt(document, pointer), set };
+  return pointers.flatMap((pointer): BodyField | [] => {
+    const value = valueAt(document, pointer) ?? null;
+    if (value === null) return [];
+    return { name: pointer.slice(1), value, set: (other) => withBody(request, withValue(text, pointer, other)) };
   });
+}
+
+function withBody(request: HttpRequest, body: string): HttpRequest {
+  return changed(request, { body: Buffer.from(body) });
 }
 
 export function isItem(name: string): boolean {
